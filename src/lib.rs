@@ -14,8 +14,6 @@
 //! 9. [`lesson`]: lessons (parse, play, check) and share links.
 //! 10. [`view`]: the pure presentation model of the page.
 //! 11. `app`: the Leptos page (only with the feature `page`).
-//!
-//! Below them all lies [`sorted`]: ordered maps, sets and sorting that compile to little code.
 
 #[cfg(feature = "page")]
 pub mod app;
@@ -27,6 +25,5 @@ pub mod lesson;
 pub mod nats;
 pub mod samples;
 pub mod server;
-pub mod sorted;
 pub mod view;
 pub mod world;

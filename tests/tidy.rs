@@ -15,7 +15,6 @@ use std::path::Path;
 
 /// The layers of the code, lowest first: a module uses its own and those before it.
 const LAYERS: &[&str] = &[
-    "sorted",
     "kernel",
     "nats",
     "jetstream",

@@ -1,12 +1,12 @@
 //! The connection of a client: reconnecting to the next server, subscriptions, and the inbox for replies.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{ConnId, ProcId, TimerId};
 use crate::nats::protocol::{ClientOp, ConnectOptions, ServerInfo, Sid};
 use crate::nats::{Message, Subject};
 use crate::server::{CLIENT_PORT, Frame};
-use crate::sorted::Map;
 
 use super::{
     Answer, CONNECT_TIMEOUT, ClientConfig, Context, MAX_PAYLOAD, Note, OpId, RECONNECT_WAIT, Timer,
@@ -25,7 +25,7 @@ pub struct Connection {
     /// The largest payload in bytes, as the server says.
     pub(super) max_payload: u64,
     /// The operations by their subscriptions.
-    subscriptions: Map<Sid, OpId>,
+    subscriptions: BTreeMap<Sid, OpId>,
     next_sid: u64,
     inbox: Subject,
     /// True if it has subscribed to the inbox.
@@ -62,7 +62,7 @@ impl Connection {
             status: Status::Disconnected,
             next_server: 0,
             max_payload: MAX_PAYLOAD,
-            subscriptions: Map::new(),
+            subscriptions: BTreeMap::new(),
             next_sid: 1,
             inbox: "".into(),
             has_inbox: false,

@@ -33,7 +33,7 @@ mod unanswered;
 mod upload;
 mod wire;
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -124,12 +124,12 @@ pub struct ClientConfig {
 #[derive(Debug, Clone)]
 pub struct Client {
     connection: Connection,
-    ops: Map<OpId, OpRecord>,
+    ops: BTreeMap<OpId, OpRecord>,
     next_op: u64,
     /// Ended steps of calls that their scripts have not handled yet.
     parts: VecDeque<(EventId, scripts::Part)>,
     /// The buckets and object stores it knows, by their streams, and whether it reads them with direct gets.
-    buckets: Map<String, bool>,
+    buckets: BTreeMap<String, bool>,
     backups: Backups,
     /// The program that carries out its behaviour.
     program: Option<Box<Program>>,
@@ -198,10 +198,10 @@ impl Client {
     pub fn new(config: ClientConfig) -> Self {
         Self {
             connection: Connection::new(Arc::new(config)),
-            ops: Map::new(),
+            ops: BTreeMap::new(),
             next_op: 1,
             parts: VecDeque::new(),
-            buckets: Map::new(),
+            buckets: BTreeMap::new(),
             backups: Backups::new(),
             program: None,
             events: VecDeque::new(),

@@ -3,6 +3,7 @@
 //! The CLI writes two files into a directory; a client keeps them under the directory's name, as if on its
 //! own disk: they survive a crash, and replaying the client's calls creates them again.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -10,7 +11,6 @@ use serde_json::Value;
 
 use crate::nats::api::{ApiError, SnapshotRequest, to_json_text};
 use crate::nats::{Message, Subject, json};
-use crate::sorted::Map;
 
 use super::connection::new_inbox;
 use super::open_op::{Next, OpenOp};
@@ -58,7 +58,7 @@ pub(super) struct Transfer {
 }
 
 /// The backups that a client keeps, by the names of their directories.
-pub type Backups = Map<Arc<str>, Arc<BackupFiles>>;
+pub type Backups = BTreeMap<Arc<str>, Arc<BackupFiles>>;
 
 impl Transfer {
     /// Requests a backup of a stream, to be delivered to an inbox of its own.

@@ -5,7 +5,6 @@ use crate::client::object::name::bucket_of;
 use super::commands::{Command, Flag, Kind, NATS};
 use super::facts::Facts;
 use super::parse::prompt;
-use crate::sorted;
 
 /// The possible completions of a line.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -83,7 +82,7 @@ pub fn complete(line: &str, facts: &Facts) -> Completion {
     };
     // Options must continue the typed word, byte for byte.
     options.retain(|option| option.starts_with(word));
-    sorted::sort(&mut options);
+    options.sort();
     options.dedup();
     Completion { start, options }
 }

@@ -1,7 +1,6 @@
 //! Reads the facts that the console needs from a world.
 
-use crate::sorted;
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 
 use crate::client::object::{ObjectInfo, name};
 use crate::client::{Client, Delivery, Dialect, OpRecord, Outcome};
@@ -187,11 +186,11 @@ fn metas(world: &World) -> Vec<MetaFacts> {
         });
         let cluster = server.config().cluster.to_string();
         let mut peers: Vec<MetaPeerFacts> = peers.collect();
-        sorted::sort_by(&mut peers, |a, b| a.name < b.name);
+        peers.sort_by(|a, b| a.name.cmp(&b.name));
         Some((raft.term(), MetaFacts { cluster, peers }))
     });
     // A leader that was cut off may not know yet that there is a newer one.
-    let mut newest: Map<String, (u64, MetaFacts)> = Map::new();
+    let mut newest: BTreeMap<String, (u64, MetaFacts)> = BTreeMap::new();
     for (term, meta) in leaders {
         let known = newest.entry(meta.cluster.clone()).or_insert_with(|| (term, meta.clone()));
         if known.0 < term {

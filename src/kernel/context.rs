@@ -1,6 +1,6 @@
 //! The trait of a process, and what it may do while it handles an event.
 
-use crate::sorted::Set;
+use std::collections::BTreeSet;
 
 use super::core::{Core, Exit};
 use super::net::Parcel;
@@ -111,7 +111,7 @@ pub struct Context<'a, P: ProcessTypes> {
     core: &'a mut Core<P>,
     me: ProcId,
     rng: &'a mut Rng,
-    timers: &'a mut Set<TimerId>,
+    timers: &'a mut BTreeSet<TimerId>,
     cause: EventId,
 }
 
@@ -120,7 +120,7 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
         core: &'a mut Core<P>,
         me: ProcId,
         rng: &'a mut Rng,
-        timers: &'a mut Set<TimerId>,
+        timers: &'a mut BTreeSet<TimerId>,
         cause: EventId,
     ) -> Self {
         Self { core, me, rng, timers, cause }

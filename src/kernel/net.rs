@@ -5,7 +5,7 @@
 //! closes. So a lost packet does not lose a frame; it costs a retransmission, and everything behind it
 //! waits. A blocked link holds frames back until it heals.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::collections::VecDeque;
 
 use super::{ConnId, Digest, EventId, Fold, Port, ProcId, ProcessTypes, Ratio, Rng, Span, Time};
@@ -109,8 +109,8 @@ impl<P: ProcessTypes> Conn<P> {
 /// All links and connections.
 #[derive(Debug, Clone)]
 pub(super) struct Net<P: ProcessTypes> {
-    pub(super) links: Map<(ProcId, ProcId), Link>,
-    pub(super) conns: Map<ConnId, Conn<P>>,
+    pub(super) links: BTreeMap<(ProcId, ProcId), Link>,
+    pub(super) conns: BTreeMap<ConnId, Conn<P>>,
     default: LinkSpec,
     next_conn: u64,
     rng: Rng,
@@ -118,7 +118,7 @@ pub(super) struct Net<P: ProcessTypes> {
 
 impl<P: ProcessTypes> Net<P> {
     pub(super) fn new(rng: Rng, default: LinkSpec) -> Self {
-        Self { links: Map::new(), conns: Map::new(), default, next_conn: 0, rng }
+        Self { links: BTreeMap::new(), conns: BTreeMap::new(), default, next_conn: 0, rng }
     }
 
     /// Returns the link between two processes, in either order.

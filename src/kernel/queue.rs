@@ -4,7 +4,6 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use super::Time;
-use crate::sorted;
 
 /// An item's time, its order and its index in `items`. The heap sorts only these: items are large, and
 /// moving them up and down with their entries would cost more than all the rest.
@@ -84,7 +83,7 @@ impl<T> Queue<T> {
     /// Returns all items with their times, in order.
     pub(super) fn sorted(&self) -> Vec<(Time, &T)> {
         let mut entries: Vec<_> = self.heap.iter().map(|Reverse(entry)| *entry).collect();
-        sorted::sort(&mut entries);
+        entries.sort();
         let item = |entry: Entry| Some((entry.at, self.items.get(entry.place)?.as_ref()?));
         entries.into_iter().filter_map(item).collect()
     }
@@ -92,7 +91,7 @@ impl<T> Queue<T> {
     /// Removes the items that `wanted` picks, and returns them in order.
     pub(super) fn extract(&mut self, wanted: impl Fn(&T) -> bool) -> Vec<T> {
         let mut entries = self.unlink(wanted);
-        sorted::sort(&mut entries);
+        entries.sort();
         entries.into_iter().filter_map(|entry| self.take(entry.place)).collect()
     }
 

@@ -1,6 +1,6 @@
 //! The simulation: all processes, the network between them, and the event loop.
 
-use crate::sorted::Set;
+use std::collections::BTreeSet;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ pub struct Slot<P: Process> {
     pub state: ProcState,
     pub(super) process: Arc<P>,
     pub(super) rng: Rng,
-    pub(super) timers: Set<TimerId>,
+    pub(super) timers: BTreeSet<TimerId>,
     /// The events that came while it was frozen, with their causes.
     pub(super) backlog: VecDeque<(EventId, Stimulus<P>)>,
     /// The entry of the queue that will start it again.
@@ -60,7 +60,7 @@ impl<P: Process> Sim<P> {
             state: ProcState::Down,
             process: Arc::new(process),
             rng: self.seed.fork(name),
-            timers: Set::new(),
+            timers: BTreeSet::new(),
             backlog: VecDeque::new(),
             boot: None,
         });

@@ -1,7 +1,8 @@
 //! Checks whether a lesson is as true in a learner's world as in its author's. It compares the lesson's
 //! conditions and answers, and the numbers and values that its text names.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
+
 use crate::world::World;
 
 use super::condition::facts;
@@ -84,7 +85,7 @@ fn reads_the_same(item: &Item, author: &World, other: &World) -> bool {
     if words.is_empty() {
         return true;
     }
-    let (own, others): (Map<String, String>, _) = (facts(author), facts(other));
+    let (own, others): (BTreeMap<String, String>, _) = (facts(author), facts(other));
     let mut meant = own.iter().filter(|(_, value)| words.contains(value));
     meant.all(|(fact, value)| others.get(fact) == Some(value))
 }

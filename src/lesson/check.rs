@@ -1,7 +1,6 @@
 //! Plays a lesson without a page, as a learner who predicts correctly and lets every goal be done for them.
 
-use crate::sorted;
-use crate::sorted::Set;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::kernel::Span;
@@ -86,7 +85,7 @@ pub fn play_with(
     let mut rehearsal = Rehearsal::new(lesson)?;
     let mut digests = Vec::new();
     let mut failures = Vec::new();
-    let mut waited = Set::new();
+    let mut waited = BTreeSet::new();
     let begin = rehearsal.history().cursor().position();
     loop {
         let next = rehearsal.poll();
@@ -129,7 +128,7 @@ pub fn play_with(
         failures.into_iter().map(|(line, what)| Outcome { line, fine: false, what }).collect();
     let wrong: Vec<u32> = outcomes.iter().map(|outcome| outcome.line).collect();
     outcomes.extend(said(&play).into_iter().filter(|said| !wrong.contains(&said.line)));
-    sorted::sort(&mut outcomes);
+    outcomes.sort();
     outcomes.dedup();
     let report = Report {
         beats: times(&play, &history),
@@ -163,7 +162,7 @@ fn comes_by_itself(play: &Play, world: &World, goal: &Goal) -> bool {
 }
 
 /// Returns the goals that were reached before the lesson waited for them.
-fn won_for_nothing(play: &Play, waited: &Set<(usize, usize)>) -> Vec<(u32, String)> {
+fn won_for_nothing(play: &Play, waited: &BTreeSet<(usize, usize)>) -> Vec<(u32, String)> {
     let goals = play.passed().filter(|(_, item, _)| matches!(item.part, Part::Goal(_)));
     let early = goals.filter(|(place, ..)| !waited.contains(place));
     early

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use crate::nats::api::{Retention, StreamConfig};
 use crate::nats::json::{self, as_json};
-use crate::sorted;
 use crate::world::{StreamView, TopologyError, World};
 
 use super::{Lesson, check};
@@ -45,7 +44,7 @@ as_json! {
 /// Why it cannot be read.
 pub fn read(text: &str) -> Result<Vec<Entry>, String> {
     let mut list: Vec<Entry> = json::read(text.as_bytes()).map_err(|why| why.to_string())?;
-    sorted::sort_by_key(&mut list, |entry| entry.order);
+    list.sort_by_key(|entry| entry.order);
     Ok(list)
 }
 

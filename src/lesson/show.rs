@@ -3,7 +3,6 @@
 
 use crate::console::Verb;
 use crate::console::{self, Parsed};
-use crate::sorted;
 use crate::world::{ClientSpec, Input};
 
 use super::condition::{Condition, Query};
@@ -61,7 +60,7 @@ impl Lesson {
                 panels.push(Panel::Console);
             }
         }
-        sorted::sort(&mut panels);
+        panels.sort();
         panels.dedup();
         panels
     }

@@ -3,6 +3,7 @@
 //!
 //! All others stay silent, so a request for which no server is responsible is never answered.
 
+use std::collections::BTreeMap;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -15,7 +16,6 @@ use crate::nats::api::{
     ApiAudit, ApiError, ApiStats, SnapshotRequest, StreamInfo, TransferAdvisory,
 };
 use crate::nats::{Message, Subject};
-use crate::sorted::Map;
 
 use super::answer::{Answer, Answered, answer, refusal};
 use super::api::{Call, Gather, Outcome, Responsible, check_body, info_response};
@@ -61,12 +61,12 @@ pub(super) struct Front {
     pub(super) stats: ApiStats,
     pub(super) transfers: Transfers,
     /// Unanswered requests that this server received from its clients.
-    requests: Map<Subject, Request>,
+    requests: BTreeMap<Subject, Request>,
     /// Answers that wait for other servers.
-    gathers: Map<u64, Gather>,
+    gathers: BTreeMap<u64, Gather>,
     /// Restored streams that have no leader yet, by the request that waits for it: the time the restore
     /// began, and the number of bytes received.
-    restores: Map<Subject, (Time, u64)>,
+    restores: BTreeMap<Subject, (Time, u64)>,
     next_reply: u64,
     /// Error answers that are delayed so that a server that knows better can answer first.
     refusals: VecDeque<Refusal>,

@@ -3,8 +3,7 @@
 //! It reads the trace at the end of the branch, so that events after the current moment are there as well,
 //! and draws only what is in the window.
 
-use crate::sorted;
-use crate::sorted::{Map, Set};
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::kernel::{EventId, EventKind, Time};
 use crate::server;
@@ -135,7 +134,7 @@ fn axis(scene: Scene<'_>, items: &[Item], x0: f64, width: f64) -> Axis {
             times.push(*arrives);
         }
     }
-    sorted::sort(&mut times);
+    times.sort();
     times.dedup();
     let idle = |n: usize| match (times.get(n), times.get(n + 1)) {
         (Some(a), Some(b)) => !spans.iter().any(|(from, to)| from < b && to > a),
@@ -163,7 +162,7 @@ impl Drawing<'_> {
     fn arrows(&mut self, items: &[Item]) -> (Vec<Arrow>, usize) {
         let trace = self.scene.head.sim().trace();
         // The outcome of each frame, as far as the branch goes.
-        let mut ends: Map<EventId, (Time, ArrowState, EventId)> = Map::new();
+        let mut ends: BTreeMap<EventId, (Time, ArrowState, EventId)> = BTreeMap::new();
         for item in items {
             let Some(event) = trace.get(item.event) else { continue };
             match &event.kind {
@@ -176,12 +175,12 @@ impl Drawing<'_> {
                 _ => {}
             }
         }
-        let mut sent: Set<EventId> = ends.keys().copied().collect();
+        let mut sent: BTreeSet<EventId> = ends.keys().copied().collect();
         let leaves = |item: &&Item| matches!(item.sight, Sight::Leaves(_));
         sent.extend(items.iter().filter(leaves).map(|item| item.event));
         let mut arrows: Vec<Arrow> = Vec::new();
         let mut left_out = 0;
-        let mut ticks = Set::new();
+        let mut ticks = BTreeSet::new();
         for id in sent.into_iter().rev() {
             let Some(event) = trace.get(id) else { continue };
             let Some(arrow) = self.arrow(event, ends.get(&id).copied()) else { continue };
@@ -245,7 +244,7 @@ impl Drawing<'_> {
     fn label_arrows(&mut self, arrows: &mut [Arrow]) {
         let trace = self.scene.head.sim().trace();
         let mut order: Vec<usize> = (0..arrows.len()).collect();
-        sorted::sort_by_key(&mut order, |&n| {
+        order.sort_by_key(|&n| {
             arrows
                 .get(n)
                 .map(|arrow| (!arrow.highlighted, arrow.class.rank(), std::cmp::Reverse(n)))
@@ -292,7 +291,7 @@ impl Drawing<'_> {
         let here = self.scene.world.sim().trace().len();
         let mut marks: Vec<Mark> = Vec::new();
         let mut left_out = 0;
-        let mut copies = Set::new();
+        let mut copies = BTreeSet::new();
         for item in items.iter().rev() {
             let Sight::Mark(kind, _) = item.sight else { continue };
             let Some(event) = cast.event(item.event) else { continue };

@@ -2,7 +2,6 @@
 //! the current one among them.
 
 use crate::kernel::Span;
-use crate::sorted;
 use crate::world::faults::{Amount, FAULTS};
 use crate::world::{Fault, FaultKind, Input, World};
 
@@ -32,7 +31,7 @@ fn choices(
 ) -> Vec<Choice> {
     let mut values = usual.to_vec();
     values.push(now);
-    sorted::sort_by_key(&mut values, |value| *value);
+    values.sort_by_key(|value| *value);
     values.dedup();
     let choice = |value: i64| {
         let fault = kind.fault(vec![process.to_owned()], value);

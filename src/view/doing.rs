@@ -1,11 +1,11 @@
 //! An application's current activity, in a few words.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::behaviour::{Publisher, Source};
 use crate::client::{Behaviour, Client, Doing, Program, Task};
 use crate::kernel::Time;
-use crate::sorted::Map;
 
 use super::text::count;
 
@@ -41,7 +41,7 @@ pub(super) fn few_words(client: &Client) -> Option<String> {
 
 /// Returns the settings that an app has read, each by the last word of its key. Of several, only short values
 /// are shown: "host=db3, port=5432".
-fn several(values: &Map<String, String>) -> String {
+fn several(values: &BTreeMap<String, String>) -> String {
     let one = |(key, value): (&String, &String)| {
         let key = key.rsplit('.').next().unwrap_or(key);
         if values.len() > 1 && value.len() > SHORT_VALUE {

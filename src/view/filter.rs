@@ -1,6 +1,6 @@
 //! The traffic that is shown, and the events that count as steps.
 
-use crate::sorted::Set;
+use std::collections::BTreeSet;
 
 use crate::kernel::{EventKind, Trace};
 use crate::world::{Event, Node};
@@ -12,14 +12,14 @@ use super::frame::MarkKind;
 /// The hidden classes of traffic. Hidden traffic is not drawn, and its arrival is no step.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Filter {
-    hidden: Set<Class>,
+    hidden: BTreeSet<Class>,
 }
 
 impl Filter {
     /// Returns the default for a world with this number of clusters: heartbeats and protocol are hidden, and
     /// with more than one cluster also the Raft traffic.
     pub fn for_clusters(clusters: usize) -> Self {
-        let mut hidden = Set::from([Class::Heartbeat, Class::Protocol]);
+        let mut hidden = BTreeSet::from([Class::Heartbeat, Class::Protocol]);
         if clusters > 1 {
             hidden.extend([Class::Replicate, Class::ReplicateAck, Class::Vote]);
         }

@@ -1,8 +1,8 @@
 //! The lanes of the space-time diagram: one for each process, or one for a whole cluster if it is folded.
 
+use std::collections::BTreeMap;
+
 use crate::kernel::{ProcId, Time};
-use crate::sorted;
-use crate::sorted::Map;
 use crate::world::{ClientSpec, Role, World};
 
 use super::axis::Axis;
@@ -24,7 +24,7 @@ const APART: f64 = 36.0;
 const CLOSE: f64 = 14.0;
 
 /// The clusters that the user folded (true) or unfolded (false).
-pub(crate) type Folds = Map<usize, bool>;
+pub(crate) type Folds = BTreeMap<usize, bool>;
 
 /// The lanes, and the lane of each process.
 #[derive(Debug, Clone, Default)]
@@ -33,7 +33,7 @@ pub(super) struct Lanes {
     pub(super) lanes: Vec<Lane>,
     /// The fold controls of the clusters.
     pub(super) heads: Vec<FoldHead>,
-    index: Map<ProcId, usize>,
+    index: BTreeMap<ProcId, usize>,
 }
 
 /// A process's place: its cluster; 0 if it stands above the servers, 1 if it is one, 2 if it stands below;
@@ -183,15 +183,15 @@ fn order(cast: Cast<'_>) -> Vec<Place> {
         };
         order.push((cluster, rank, process));
     }
-    sorted::sort(&mut order);
+    order.sort();
     order
 }
 
 /// Returns the times within the window in which processes were down.
-fn downs(track: &Track, axis: &Axis) -> Map<ProcId, Vec<(f64, f64)>> {
-    let mut downs: Map<ProcId, Vec<(f64, f64)>> = Map::new();
+fn downs(track: &Track, axis: &Axis) -> BTreeMap<ProcId, Vec<(f64, f64)>> {
+    let mut downs: BTreeMap<ProcId, Vec<(f64, f64)>> = BTreeMap::new();
     let (from, to) = axis.window();
-    let mut since: Map<ProcId, Time> = Map::new();
+    let mut since: BTreeMap<ProcId, Time> = BTreeMap::new();
     let mut close = |process, start: Time, end: Time| {
         if end >= from && start <= to {
             downs.entry(process).or_default().push((axis.x(start.max(from)), axis.x(end.min(to))));

@@ -126,7 +126,7 @@ fn order(clusters: &[&ClusterPlaces], columns: usize) -> Vec<usize> {
 
 /// Sorts clusters by their index in the topology.
 fn in_order(mut placed: Vec<(usize, ClusterLayout)>) -> Vec<ClusterLayout> {
-    crate::sorted::sort_by_key(&mut placed, |(n, _)| *n);
+    placed.sort_by_key(|(n, _)| *n);
     placed.into_iter().map(|(_, cluster)| cluster).collect()
 }
 

@@ -4,7 +4,6 @@ use crate::kernel::{EventId, EventKind, ProcId, Time};
 use crate::nats::api::PubAck;
 use crate::nats::{TRACE_DEST, TRACE_DISABLED, json};
 use crate::server::Frame;
-use crate::sorted;
 use crate::world::World;
 
 use super::a11y;
@@ -69,7 +68,7 @@ pub fn packets(
     let now = world.now();
     let mut order: Vec<&Flight> = flights.iter().collect();
     // The most interesting first, to get room and a packet at all; they are drawn in reverse order.
-    sorted::sort_by_key(&mut order, |flight| (flight.class.rank(), flight.sent));
+    order.sort_by_key(|flight| (flight.class.rank(), flight.sent));
     order.truncate(MOST);
     let mut room = room(stage);
     let mut packets: Vec<Packet> = Vec::new();

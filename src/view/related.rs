@@ -1,6 +1,6 @@
 //! The things related to the selected thing, or to the one under the pointer.
 
-use crate::sorted::Set;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::kernel::{EventId, EventKind, ProcId};
@@ -16,10 +16,10 @@ use super::traced;
 #[derive(Debug, Clone, Default)]
 pub struct Related {
     focus: Vec<Entity>,
-    processes: Set<ProcId>,
-    links: Set<(ProcId, ProcId)>,
-    streams: Set<(usize, Arc<str>)>,
-    roots: Set<EventId>,
+    processes: BTreeSet<ProcId>,
+    links: BTreeSet<(ProcId, ProcId)>,
+    streams: BTreeSet<(usize, Arc<str>)>,
+    roots: BTreeSet<EventId>,
 }
 
 impl Related {

@@ -1,6 +1,6 @@
 //! A read-only view of a consumer: its replicas and their state.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
@@ -101,7 +101,7 @@ impl<'a> ConsumerView<'a> {
 impl World {
     /// Returns all consumers, by cluster, stream and name.
     pub fn consumers(&self) -> Vec<ConsumerView<'_>> {
-        let mut views: Map<(usize, &str, &str), ConsumerView<'_>> = Map::new();
+        let mut views: BTreeMap<(usize, &str, &str), ConsumerView<'_>> = BTreeMap::new();
         for (server, state, node) in self.servers() {
             let cluster = self.cluster_of(server).unwrap_or(0);
             for (stream, hosted) in node.streams() {

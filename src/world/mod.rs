@@ -17,7 +17,7 @@ mod sourcing_view;
 mod topology;
 mod view;
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::{Client, Wire};
@@ -50,7 +50,7 @@ pub const KEYFRAME_INTERVAL: u64 = 1_000;
 pub struct World {
     sim: Sim<Node>,
     topology: Arc<Topology>,
-    names: Arc<Map<Arc<str>, ProcId>>,
+    names: Arc<BTreeMap<Arc<str>, ProcId>>,
     /// For each process, the cluster it belongs or connects to.
     clusters: Arc<Vec<usize>>,
     /// For each process, its name without the cluster.

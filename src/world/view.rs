@@ -1,6 +1,6 @@
 //! Read-only views that combine the state of several processes.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::api::Endpoint;
@@ -78,7 +78,7 @@ impl<'a> StreamView<'a> {
 impl World {
     /// Returns all streams, by cluster and name.
     pub fn streams(&self) -> Vec<StreamView<'_>> {
-        let mut views: Map<(usize, &str), StreamView<'_>> = Map::new();
+        let mut views: BTreeMap<(usize, &str), StreamView<'_>> = BTreeMap::new();
         for (server, state, node) in self.servers() {
             let cluster = self.cluster_of(server).unwrap_or(0);
             for (name, hosted) in node.streams() {

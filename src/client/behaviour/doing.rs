@@ -1,10 +1,10 @@
 //! The activity of an application with a behaviour, for the page and the console: its timers, its counts, and
 //! what it does.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::Time;
-use crate::sorted::Map;
 
 use super::Task;
 
@@ -103,7 +103,7 @@ pub enum Turn {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Knowledge<'a> {
     /// The configuration it has read.
-    pub values: &'a Map<String, String>,
+    pub values: &'a BTreeMap<String, String>,
     /// If it leads: the revision of its key, and the time at which that was confirmed.
     pub leads: Option<(u64, Time)>,
     /// The number it has read, and its revision; `None` if the key did not exist.

@@ -1,10 +1,11 @@
 //! The configuration of a bucket, and the stream configuration that each client makes of it.
 
+use std::collections::BTreeMap;
+
 use crate::client::Dialect;
 use crate::kernel::Span;
 use crate::nats::api::{Compression, Storage, StreamConfig};
 use crate::nats::json::{ToJson, Writer, as_json};
-use crate::sorted::Map;
 
 use super::Act;
 
@@ -45,7 +46,7 @@ pub struct Bucket {
     /// True to republish the headers only.
     pub republish_headers: bool,
     /// The metadata (Go's client only).
-    pub metadata: Map<String, String>,
+    pub metadata: BTreeMap<String, String>,
     /// True if any replica may answer a get (nats-py's `direct`; Go's client always enables it).
     pub direct: bool,
     /// The bucket that it mirrors (Go's client only).
@@ -73,7 +74,7 @@ impl Default for Bucket {
             republish_source: String::new(),
             republish_destination: String::new(),
             republish_headers: false,
-            metadata: Map::new(),
+            metadata: BTreeMap::new(),
             direct: false,
             mirror: String::new(),
             mirror_domain: String::new(),

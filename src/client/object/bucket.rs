@@ -1,9 +1,10 @@
 //! The configuration of a bucket, and the stream configuration that each library makes of it.
 
+use std::collections::BTreeMap;
+
 use crate::kernel::Span;
 use crate::nats::api::Storage;
 use crate::nats::json::{self, ToJson, WriteFields, Writer, as_json};
-use crate::sorted::Map;
 
 use super::name;
 use crate::client::Dialect;
@@ -29,7 +30,7 @@ pub struct BucketConfig {
     /// True if it is compressed; not in nats-py.
     pub compression: bool,
     /// The metadata; not in nats-py.
-    pub metadata: Map<String, String>,
+    pub metadata: BTreeMap<String, String>,
 }
 
 as_json! {
@@ -174,7 +175,7 @@ mod tests {
             cluster: "C1".to_owned(),
             tags: vec!["ssd".to_owned()],
             compression: true,
-            metadata: Map::from([("team".to_owned(), "web".to_owned())]),
+            metadata: BTreeMap::from([("team".to_owned(), "web".to_owned())]),
         };
         let read: BucketConfig = json::read(json::text(&config).as_bytes()).expect("readable");
         assert_eq!(read, config);

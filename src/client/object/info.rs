@@ -3,12 +3,13 @@
 //! nats-py and nats.go write the same fields in a different order, and nats.go is stricter when it reads: it
 //! rejects the `"mtime":""` that nats-py writes on a delete, and headers that are not lists.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Map, Value};
 
 use crate::kernel::Time;
 use crate::nats::json::{self, ToJson, WriteFields, Writer, as_json};
 use crate::nats::time::{ZERO_TIME, parse_rfc3339, rfc3339};
-use crate::sorted;
 
 use crate::client::Dialect;
 
@@ -25,7 +26,7 @@ pub struct ObjectMeta {
     /// The headers; a name may occur several times.
     pub headers: Vec<(String, String)>,
     /// The metadata; not in nats-py.
-    pub metadata: sorted::Map<String, String>,
+    pub metadata: BTreeMap<String, String>,
     /// The size of its chunks in bytes; `None`: [`CHUNK_SIZE`].
     pub max_chunk_size: Option<u32>,
 }
@@ -88,7 +89,7 @@ pub struct ObjectInfo {
     /// The headers: usually a list of values for each name.
     pub headers: Map<String, Value>,
     /// The metadata.
-    pub metadata: sorted::Map<String, String>,
+    pub metadata: BTreeMap<String, String>,
     /// The options.
     pub options: Option<ObjectOptions>,
     /// The bucket.

@@ -1,5 +1,6 @@
 //! The programs of applications that use a key-value bucket.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::behaviour::{Alarm, Behaviour, Doing, Job, Knowledge, KvApp, Tally, Turn};
@@ -7,7 +8,6 @@ use crate::client::consume::AGAIN;
 use crate::client::kv::{Act, Entry, Got, KvError, Op, Operation};
 use crate::client::{Call, Context, Note, OpId, Outcome};
 use crate::kernel::Time;
-use crate::sorted::Map;
 
 use super::{AppEvent, Pending, Running};
 
@@ -23,7 +23,7 @@ pub(super) struct State {
     /// The current problem, in words.
     problem: Option<Arc<str>>,
     /// The configuration.
-    values: Map<String, String>,
+    values: BTreeMap<String, String>,
     /// True if the initial values have arrived: what follows is new.
     is_live: bool,
     /// For a leader: the revision of its key, and the time at which that was confirmed.
@@ -144,7 +144,7 @@ impl RunningKvApp<'_> {
         let op = match self.settings.job {
             Job::Config => {
                 // It gets all values again.
-                self.state.values = Map::new();
+                self.state.values = BTreeMap::new();
                 self.state.is_live = false;
                 Op {
                     keys: vec![self.settings.key.clone()],

@@ -4,8 +4,9 @@
 //! joined as `-rq`, `--` ends the flags. All values are checked here, so that reading them later cannot fail.
 //! A wrong line has no effect at all.
 
+use std::collections::BTreeMap;
+
 use crate::samples::as_command;
-use crate::sorted::Map;
 
 use super::commands::{ABSENT_FLAGS, Arg, Command, Flag, Kind, NATS, find_absent};
 use super::plan::{Invocation, Verb};
@@ -59,7 +60,7 @@ fn read(line: &str) -> Result<Parsed, UsageError> {
         path: vec![&NATS],
         client,
         args: Vec::new(),
-        flags: Map::new(),
+        flags: BTreeMap::new(),
         help: words.len() == 1 && words[0] == "nats",
     };
     let words = if words[0] == "nats" { &words[1..] } else { words };
@@ -82,7 +83,7 @@ struct Parser {
     path: Vec<&'static Command>,
     client: Option<String>,
     args: Vec<String>,
-    flags: Map<&'static str, Vec<String>>,
+    flags: BTreeMap<&'static str, Vec<String>>,
     help: bool,
 }
 

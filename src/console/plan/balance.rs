@@ -3,12 +3,12 @@
 //! The real CLI chooses the streams to move and their new leaders at random. Here, it is the first by name
 //! that can move, and the server that is furthest below its share.
 
+use std::collections::BTreeMap;
+
 use crate::console::plan::Invocation;
 use crate::nats::api::response::Success;
 use crate::nats::api::{ClusterInfo, Placement};
 use crate::nats::json::as_json;
-use crate::sorted;
-use crate::sorted::Map;
 
 use super::cluster::step_down_body;
 use super::{Done, Run, consumer, stream_find};
@@ -59,8 +59,8 @@ fn balance(
     doing: &str,
 ) -> Done<u64> {
     understands_preferences(run, doing)?;
-    sorted::sort_by(&mut entities, |a, b| a.0 < b.0);
-    let mut clusters: Map<&str, Map<&str, Peer<'_>>> = Map::new();
+    entities.sort_by(|a, b| a.0.cmp(&b.0));
+    let mut clusters: BTreeMap<&str, BTreeMap<&str, Peer<'_>>> = BTreeMap::new();
     for entity in &entities {
         // A stream without replicas has no other server to move to.
         let Some(group) = &entity.1 else { continue };
@@ -128,7 +128,7 @@ fn balance(
 /// asks it to leave one group to another server, and returns whether it did.
 fn relieve(
     run: &mut Run<'_>,
-    peers: &mut Map<&str, Peer<'_>>,
+    peers: &mut BTreeMap<&str, Peer<'_>>,
     from: &str,
     ask: &dyn Fn(&mut Run<'_>, &str, &str) -> Done<bool>,
 ) -> Done<u64> {

@@ -1,5 +1,7 @@
 //! The differences that an edit would make.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Map, Value};
 
 use crate::nats::json::{ToJson, text, to_value};
@@ -26,7 +28,7 @@ fn differences(old: &dyn ToJson, new: &dyn ToJson) -> Vec<String> {
         _ => Map::new(),
     };
     let (old, new) = (fields(old), fields(new));
-    let names: crate::sorted::Set<&String> = old.keys().chain(new.keys()).collect();
+    let names: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
     let mut lines = Vec::new();
     for name in names {
         let (before, after) = (old.get(name), new.get(name));

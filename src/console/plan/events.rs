@@ -4,7 +4,6 @@ use crate::client::Call;
 use crate::console::plan::Invocation;
 use crate::kernel::Time;
 use crate::nats::Message;
-use crate::sorted;
 
 use super::subscribe::{end, untold};
 use super::{Done, OpView, Run, advisory};
@@ -46,7 +45,7 @@ pub(crate) fn events(run: &mut Run<'_>, line: &Invocation) -> Done {
     }
     let mut received: Vec<(Time, &Message)> =
         views.iter().flat_map(|view| view.received.iter().copied()).collect();
-    sorted::sort_by_key(&mut received, |(at, _)| *at);
+    received.sort_by_key(|(at, _)| *at);
     let filter = line.text("filter").map(str::to_ascii_lowercase);
     for (_, message) in received {
         let text = message.text();

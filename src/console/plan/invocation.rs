@@ -1,7 +1,6 @@
 //! A command as it was typed, with its arguments and flags already checked.
 
-use crate::sorted::Map;
-
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::object::File;
@@ -23,7 +22,7 @@ pub struct Invocation {
     /// The client that runs it, if the line names one.
     pub client: Option<String>,
     pub(in crate::console) args: Vec<String>,
-    pub(in crate::console) flags: Map<&'static str, Vec<String>>,
+    pub(in crate::console) flags: BTreeMap<&'static str, Vec<String>>,
     pub(in crate::console) file: Option<Arc<File>>,
 }
 

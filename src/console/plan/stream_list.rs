@@ -1,8 +1,8 @@
 //! `nats stream ls`, `report` and `subjects`: the tables.
 
+use std::collections::BTreeMap;
+
 use crate::nats::json::as_json;
-use crate::sorted;
-use crate::sorted::Map;
 
 use crate::console::format::{comma, ibytes, pretty_json};
 use crate::console::plan::Invocation;
@@ -90,13 +90,13 @@ pub(crate) fn report(run: &mut Run<'_>, line: &Invocation) -> Done {
     }
     // They are already sorted by size.
     if line.on("consumers") {
-        sorted::sort_by_key(&mut streams, |info| info.state.consumer_count);
+        streams.sort_by_key(|info| info.state.consumer_count);
     } else if line.on("messages") {
-        sorted::sort_by_key(&mut streams, |info| info.state.messages);
+        streams.sort_by_key(|info| info.state.messages);
     } else if line.on("name") {
-        sorted::sort_by(&mut streams, |a, b| a.config.name < b.config.name);
+        streams.sort_by(|a, b| a.config.name.cmp(&b.config.name));
     } else if line.on("storage") {
-        sorted::sort_by_key(&mut streams, |info| storage(info.config.storage));
+        streams.sort_by_key(|info| storage(info.config.storage));
     }
     let mut leaders = Leaders::default();
     let raw = line.on("raw");
@@ -174,7 +174,7 @@ pub(crate) fn subjects(run: &mut Run<'_>, line: &Invocation) -> Done {
     let mut subjects: Vec<(&str, u64)> = counts.iter().map(|(s, n)| (s.as_str(), *n)).collect();
     // They are already sorted by name; sorting by count keeps that order among equals.
     if !matches!(line.text("sort"), Some("name" | "subjects")) {
-        sorted::sort_by_key(&mut subjects, |&(_, count)| count);
+        subjects.sort_by_key(|&(_, count)| count);
     }
     if line.on("reverse") {
         subjects.reverse();
@@ -218,9 +218,7 @@ pub(super) fn all(run: &mut Run<'_>, subject: &str) -> Done<Vec<StreamInfo>> {
             break;
         }
     }
-    sorted::sort_by(&mut streams, |a, b| {
-        (a.state.bytes, &a.config.name) < (b.state.bytes, &b.config.name)
-    });
+    streams.sort_by(|a, b| (a.state.bytes, &a.config.name).cmp(&(b.state.bytes, &b.config.name)));
     Ok(streams)
 }
 
@@ -235,13 +233,13 @@ pub(super) fn members(group: &ClusterInfo) -> String {
         let mark = if peer.offline || !peer.current { "!" } else { "" };
         names.push(format!("{}{mark}", peer.name));
     }
-    sorted::sort(&mut names);
+    names.sort();
     names.join(", ")
 }
 
 /// The number of groups that each server leads.
 #[derive(Default)]
-pub(super) struct Leaders(Map<(String, String), u64>);
+pub(super) struct Leaders(BTreeMap<(String, String), u64>);
 
 impl Leaders {
     /// Counts a group.

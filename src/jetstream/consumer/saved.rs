@@ -1,5 +1,6 @@
 //! A consumer in a backup of its stream: its configuration and its record, as JSON.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde_json::{Map as Object, Value};
@@ -7,7 +8,6 @@ use serde_json::{Map as Object, Value};
 use crate::kernel::Time;
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo, remove_version};
 use crate::nats::json::{self, FromJson, Json, ToJson, Writer, as_json};
-use crate::sorted::Map;
 
 use super::Consumer;
 use super::record::{Pair, Pending, Record};
@@ -35,9 +35,9 @@ pub struct SavedState {
     /// The ack floor: the last delivery up to which everything is acknowledged.
     pub ack_floor: Pair,
     /// The messages pending acknowledgement, by stream sequence.
-    pub pending: Map<u64, SavedPending>,
+    pub pending: BTreeMap<u64, SavedPending>,
     /// The number of redeliveries, by stream sequence.
-    pub redelivered: Map<u64, u64>,
+    pub redelivered: BTreeMap<u64, u64>,
 }
 
 /// A message pending acknowledgement.
@@ -53,14 +53,14 @@ impl ToJson for SavedState {
     fn write(&self, to: &mut Writer) {
         to.open().field("delivered", &self.delivered).field("ack_floor", &self.ack_floor);
         // As in Go, the sequences are sorted as strings.
-        let pending: Map<String, SavedPending> = named(&self.pending);
-        let redelivered: Map<String, u64> = named(&self.redelivered);
+        let pending: BTreeMap<String, SavedPending> = named(&self.pending);
+        let redelivered: BTreeMap<String, u64> = named(&self.redelivered);
         to.some("pending", &pending).some("redelivered", &redelivered);
         to.close();
     }
 }
 
-fn named<T: Copy>(map: &Map<u64, T>) -> Map<String, T> {
+fn named<T: Copy>(map: &BTreeMap<u64, T>) -> BTreeMap<String, T> {
     map.iter().map(|(seq, value)| (seq.to_string(), *value)).collect()
 }
 
@@ -81,8 +81,8 @@ impl FromJson for SavedState {
     }
 }
 
-fn numbered<T: FromJson>(map: Option<&Object<String, Value>>) -> json::Result<Map<u64, T>> {
-    let mut numbered = Map::new();
+fn numbered<T: FromJson>(map: Option<&Object<String, Value>>) -> json::Result<BTreeMap<u64, T>> {
+    let mut numbered = BTreeMap::new();
     for (seq, value) in map.into_iter().flatten() {
         let wrong = |_| json::JsonError(format!("'{seq}' is no sequence"));
         numbered.insert(seq.parse().map_err(wrong)?, T::from_json(value)?);

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use crate::jetstream::store::MessageStore;
 use crate::nats::Subject;
 use crate::nats::api::{ConsumerConfig, DeliverPolicy, StreamConfig};
-use crate::sorted;
 
 use super::leader_state::SkipList;
 use super::settings::Settings;
@@ -54,7 +53,7 @@ pub(super) fn start(settings: &Settings, stream: &StreamConfig, store: &MessageS
 fn last_of_each(store: &MessageStore, filters: &[Subject]) -> Arc<[u64]> {
     let each = |filter| store.last_per_subject(filter, u64::MAX).map(|message| message.seq);
     let mut seqs: Vec<u64> = filters.iter().flat_map(|filter| each(filter)).collect();
-    sorted::sort(&mut seqs);
+    seqs.sort();
     seqs.dedup();
     seqs.into()
 }
@@ -93,7 +92,7 @@ pub(super) fn count(settings: &Settings, store: &MessageStore, from: u64) -> u64
     // Filters may have subjects in common, which must not count twice.
     let mut subjects: Vec<&Subject> =
         filters.iter().flat_map(|filter| store.subjects(filter).map(|(s, _)| s)).collect();
-    sorted::sort(&mut subjects);
+    subjects.sort();
     subjects.dedup();
     subjects.iter().map(|subject| store.pending(subject, from)).sum()
 }

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use crate::kernel::{Rng, Span, Time};
-use crate::sorted;
 
 use super::log::{Log, Position};
 use super::member::{Persistent, Raft, State, Volatile};
@@ -205,7 +204,7 @@ pub(super) fn others(
 }
 
 pub(super) fn in_order(mut peers: Vec<PeerId>) -> Arc<[PeerId]> {
-    sorted::sort(&mut peers);
+    peers.sort();
     peers.dedup();
     peers.into()
 }

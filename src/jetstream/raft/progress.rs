@@ -1,7 +1,6 @@
 //! The state that a member keeps about each of the others, and the calculation of quorums.
 
 use crate::kernel::{Span, Time};
-use crate::sorted;
 
 use super::PeerId;
 
@@ -58,7 +57,7 @@ pub const fn quorum(members: usize) -> usize {
 
 /// Returns the highest index that a quorum has, given the last index of every member.
 pub(super) fn quorum_index(mut last_indexes: Vec<u64>) -> u64 {
-    sorted::sort(&mut last_indexes);
+    last_indexes.sort();
     let short = last_indexes.len().saturating_sub(quorum(last_indexes.len()));
     last_indexes.get(short).copied().unwrap_or(0)
 }

@@ -1,6 +1,7 @@
 //! Requests to an origin: create the consumer that delivers its messages, or reset one that was created
 //! beforehand.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -136,7 +137,7 @@ impl Sourcing {
         };
         let about = if self.kind == Kind::Mirror { "mirror" } else { "src" };
         let owner = &self.owner;
-        let mut metadata = crate::sorted::Map::new();
+        let mut metadata = BTreeMap::new();
         metadata.insert(format!("_nats.{about}.stream"), owner.stream.to_string());
         metadata.insert(format!("_nats.{about}.acc"), owner.account.to_owned());
         if let Some(domain) = &owner.domain {

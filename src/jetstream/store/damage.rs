@@ -3,10 +3,10 @@
 //! A record in a file has a checksum, which nats-server checks when it reads the message. A damaged message
 //! still counts, but no reader gets it.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::nats::api::LostData;
-use crate::sorted::Set;
 
 use super::{MessageStore, StoredMessage};
 
@@ -20,12 +20,12 @@ impl MessageStore {
 
     /// Makes all messages readable again.
     pub fn repair(&mut self) {
-        self.damaged = Set::new();
+        self.damaged = BTreeSet::new();
         self.lost = None;
     }
 
     /// Returns the damaged messages.
-    pub fn damaged(&self) -> &Set<u64> {
+    pub fn damaged(&self) -> &BTreeSet<u64> {
         &self.damaged
     }
 

@@ -10,13 +10,13 @@ mod purge;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::jetstream::cow::CowMap;
 use crate::kernel::Time;
 use crate::nats::Subject;
 use crate::nats::api::{LostData, Stamp, Storage, StreamState};
-use crate::sorted::Set;
 
 pub use message::{StoredMessage, Ttl, message_size};
 
@@ -39,7 +39,7 @@ pub struct MessageStore {
     /// The value of `first_seq` while there are no messages.
     first_when_empty: u64,
     /// The messages that cannot be read from disk.
-    damaged: Set<u64>,
+    damaged: BTreeSet<u64>,
     /// The data lost with a damaged message when the server started.
     lost: Option<LostData>,
 }
@@ -66,7 +66,7 @@ impl MessageStore {
             last_seq: first_seq.saturating_sub(1),
             last_at: None,
             first_when_empty: first_seq,
-            damaged: Set::new(),
+            damaged: BTreeSet::new(),
             lost: None,
         }
     }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use super::{MessageStore, StoredMessage};
 use crate::nats::api::PurgeRequest;
-use crate::sorted;
 
 impl MessageStore {
     /// Purges, and returns the removed messages in order.
@@ -49,7 +48,7 @@ impl MessageStore {
             let own = places.take_while(|(number, seq)| *number == entry.number && *seq < below);
             found.extend(own.map(|(_, seq)| seq));
         }
-        sorted::sort(&mut found);
+        found.sort();
         found
     }
 }

@@ -1,7 +1,7 @@
 //! Atomic batches: messages that wait with the leader until the last one arrives, and are stored together or
 //! not at all. The limits are nats-server's defaults.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{Span, Time};
@@ -24,7 +24,7 @@ const COMMIT: &str = "Nats-Batch-Commit";
 /// The open batches.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Batches {
-    open: Map<Arc<str>, Open>,
+    open: BTreeMap<Arc<str>, Open>,
 }
 
 #[derive(Debug, Clone)]

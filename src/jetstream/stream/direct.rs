@@ -1,6 +1,6 @@
 //! `DIRECT.GET`: raw messages, from any replica of the stream.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -144,7 +144,7 @@ impl Stream {
             (None, seq) => seq,
         };
         // A subject may match several patterns.
-        let mut last: Map<u64, &Arc<StoredMessage>> = Map::new();
+        let mut last: BTreeMap<u64, &Arc<StoredMessage>> = BTreeMap::new();
         for filter in &request.multi_last {
             let found = self.store.last_per_subject(filter, up_to);
             last.extend(found.map(|message| (message.seq, message)));

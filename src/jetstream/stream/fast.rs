@@ -2,7 +2,7 @@
 //! subject has the role of a message in its batch:
 //! `<inbox>.<batch>.<flow>.<ok|fail>.<number>.<operation>.$FI`.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -33,7 +33,7 @@ pub type Told = Vec<(Subject, Bytes)>;
 /// The fast batches of a stream.
 #[derive(Debug, Clone, Default)]
 pub(super) struct FastBatches {
-    open: Map<Arc<str>, Open>,
+    open: BTreeMap<Arc<str>, Open>,
 }
 
 #[derive(Debug, Clone)]

@@ -1,7 +1,7 @@
 //! The state that only the leader of a stream has: messages that are proposed and not applied yet, and open
 //! batches. It is lost with the leadership.
 
-use crate::sorted::{Map, Set};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::nats::{Message, Subject};
@@ -24,10 +24,10 @@ pub struct Leader {
 pub(super) struct Inflight {
     pub(super) messages: u64,
     pub(super) bytes: u64,
-    subjects: Map<Subject, u64>,
-    msg_ids: Set<Arc<str>>,
+    subjects: BTreeMap<Subject, u64>,
+    msg_ids: BTreeSet<Arc<str>>,
     /// The running totals of counters, and the number of messages in flight for each.
-    totals: Map<Subject, (Total, u64)>,
+    totals: BTreeMap<Subject, (Total, u64)>,
 }
 
 impl Leader {

@@ -29,6 +29,7 @@ mod validate_sources;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::sourcing::Position;
@@ -37,7 +38,6 @@ use crate::kernel::Time;
 use crate::nats::api::{ApiError, PurgeRequest, Storage, StreamConfig, StreamState};
 use crate::nats::transform::Transform;
 use crate::nats::{Message, Subject};
-use crate::sorted::Map;
 
 use dedupe::Dedupe;
 use schedule::Schedules;
@@ -177,7 +177,7 @@ pub struct Stream {
     last_msg_id: Option<Arc<str>>,
     schedules: Schedules,
     /// Its positions in its sources, including former ones.
-    positions: Arc<Map<Arc<str>, Position>>,
+    positions: Arc<BTreeMap<Arc<str>, Position>>,
     /// The transforms for subjects, and for those of republished messages.
     transform: Option<Arc<Transform>>,
     republish: Option<Arc<Transform>>,

@@ -1,6 +1,6 @@
 //! Validation of a stream's mirror and sources.
 
-use crate::sorted::Set;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::jetstream::sourcing::{origin_id, source_id};
@@ -40,7 +40,7 @@ fn here(source: &StreamSource, known: Known<'_>) -> Option<Arc<StreamConfig>> {
 /// Returns whether messages of a stream would return to it through mirrors and sources. A source that closes
 /// the cycle only counts if the subjects it lets through are also subjects of its stream.
 fn is_own_origin(config: &StreamConfig, known: Known<'_>) -> bool {
-    let (mut seen, mut open) = (Set::new(), vec![Arc::new(config.clone())]);
+    let (mut seen, mut open) = (BTreeSet::new(), vec![Arc::new(config.clone())]);
     while let Some(stream) = open.pop() {
         let all = stream.mirror.iter().chain(&stream.sources);
         for source in all.filter(|source| source.external.is_none()) {

@@ -1,6 +1,7 @@
 //! The facts about a world that the text of a lesson may mention, as names and values.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
+
 use crate::world::World;
 
 use super::attributes::ATTRIBUTES;
@@ -9,7 +10,7 @@ use super::value::{Kind, Value};
 
 /// Returns all numbers and texts among the attributes of a world's streams, consumers, keys and objects, each
 /// under the name of its thing and attribute.
-pub fn facts(world: &World) -> Map<String, String> {
+pub fn facts(world: &World) -> BTreeMap<String, String> {
     let any = || "*".to_owned();
     let kinds = [
         Thing::Stream(any(), any()),
@@ -17,7 +18,7 @@ pub fn facts(world: &World) -> Map<String, String> {
         Thing::Key(any(), any(), ">".to_owned()),
         Thing::Object(any(), any(), any()),
     ];
-    let mut all = Map::new();
+    let mut all = BTreeMap::new();
     for thing in kinds.iter().flat_map(|kind| kind.found(world)) {
         let own = ATTRIBUTES.iter().filter(|attribute| {
             attribute.noun == thing.noun()

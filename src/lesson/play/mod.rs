@@ -11,7 +11,7 @@
 mod reader;
 mod work;
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::console::Session;
@@ -100,7 +100,7 @@ pub struct Play {
     /// The highest number of marks ever shown to the reader; text that was shown stays.
     shown: usize,
     /// The predictions, by beat and item; an inner nothing if the reader declined to choose.
-    chosen: Map<(usize, usize), Option<usize>>,
+    chosen: BTreeMap<(usize, usize), Option<usize>>,
     /// The actions in progress.
     work: Option<Work>,
     /// The time when the lesson began to wait for the current item.
@@ -125,7 +125,7 @@ impl Play {
             seen: 0,
             followed: world.position(),
             shown: 0,
-            chosen: Map::new(),
+            chosen: BTreeMap::new(),
             work: None,
             waits_since: None,
             looked: None,

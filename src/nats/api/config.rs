@@ -1,6 +1,6 @@
 //! The configuration of a stream, as clients send it and as the server returns it.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 
 use super::policy::{Compression, Discard, PersistMode, Retention, Storage};
 use super::source::{StreamSource, SubjectTransform};
@@ -132,7 +132,7 @@ pub struct StreamConfig {
     /// True if messages may be published in fast batches.
     pub allow_batched: bool,
     /// Metadata from clients and the server.
-    pub metadata: Map<String, String>,
+    pub metadata: BTreeMap<String, String>,
 }
 
 as_json! {

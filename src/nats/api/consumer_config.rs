@@ -1,6 +1,6 @@
 //! The configuration of a consumer, as clients send it and as the server returns it.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 
 use super::Moment;
 use super::consumer_policy::{AckPolicy, DeliverPolicy, PriorityPolicy, ReplayPolicy};
@@ -71,7 +71,7 @@ pub struct ConsumerConfig {
     /// True if it serves a mirror or source.
     pub sourcing: bool,
     /// Metadata from clients and the server.
-    pub metadata: Map<String, String>,
+    pub metadata: BTreeMap<String, String>,
     /// The time until which it is paused.
     pub pause_until: Option<Moment>,
     /// The names of its priority groups.

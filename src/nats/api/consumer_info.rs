@@ -1,8 +1,7 @@
 //! The state of a consumer as the server reports it, and the responses to requests about consumers.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
-
-use crate::sorted::Map;
 
 use super::{ClusterInfo, ConsumerConfig, Moment, Stamp};
 use crate::nats::json::as_json;
@@ -163,7 +162,7 @@ pub struct ConsumerList {
     /// The names of those whose leaders did not answer in time.
     pub missing: Vec<String>,
     /// The names of those that cannot run, with the reasons.
-    pub offline: Map<String, String>,
+    pub offline: BTreeMap<String, String>,
 }
 
 as_json! {

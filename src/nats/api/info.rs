@@ -1,8 +1,7 @@
 //! The state of a stream and of the account, as the server reports it.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
-
-use crate::sorted::Map;
 
 use super::source::{External, SubjectTransform};
 use super::{ApiError, Stamp, StreamConfig};
@@ -26,7 +25,7 @@ pub struct StreamState {
     /// The number of subjects of its messages.
     pub num_subjects: u64,
     /// The number of messages per subject, if requested.
-    pub subjects: Map<String, u64>,
+    pub subjects: BTreeMap<String, u64>,
     /// The number of sequences missing between first and last.
     pub num_deleted: u64,
     /// The missing sequences, if requested.

@@ -25,6 +25,8 @@ mod stream_advisory;
 mod syntax;
 mod transfer_advisory;
 
+use std::collections::BTreeMap;
+
 pub use api_audit::{ApiAudit, AuditedClient};
 pub use config::{ConsumerLimits, Placement, Republish, StreamConfig, limit};
 pub use consumer_advisory::{ConsumerAdvisory, Publisher};
@@ -57,21 +59,19 @@ pub use stamp::{Moment, Stamp};
 pub use stream_advisory::StreamAdvisory;
 pub use transfer_advisory::TransferAdvisory;
 
-use crate::sorted::Map;
-
 /// The server's version, sent to clients and stored in metadata.
 pub const SERVER_VERSION: &str = "2.15.1";
 /// The level of the JetStream API that the server supports.
 pub const API_LEVEL: u32 = 5;
 
 /// Adds the server's version and API level to the metadata of a configuration, as in responses.
-pub fn add_version(metadata: &mut Map<String, String>) {
+pub fn add_version(metadata: &mut BTreeMap<String, String>) {
     metadata.insert("_nats.ver".to_owned(), SERVER_VERSION.to_owned());
     metadata.insert("_nats.level".to_owned(), API_LEVEL.to_string());
 }
 
 /// Removes what [`add_version`] adds.
-pub fn remove_version(metadata: &mut Map<String, String>) {
+pub fn remove_version(metadata: &mut BTreeMap<String, String>) {
     metadata.remove("_nats.ver");
     metadata.remove("_nats.level");
 }

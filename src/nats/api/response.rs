@@ -1,13 +1,12 @@
 //! Responses of the JetStream API: an envelope with a type, perhaps an error, and a body.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
-
-use crate::sorted::Map;
 
 use super::{ApiError, Stamp, StreamConfig, StreamInfo, StreamState, to_json};
 use crate::nats::json::{self, FromJson, Json, ToJson, WriteFields, Writer, as_json};
@@ -191,7 +190,7 @@ pub struct List {
     /// The names of those whose leaders did not answer in time.
     pub missing: Vec<String>,
     /// The names of those that cannot run, with the reasons.
-    pub offline: Map<String, String>,
+    pub offline: BTreeMap<String, String>,
 }
 
 as_json! {

@@ -9,8 +9,7 @@
 mod cache;
 mod node;
 
-use crate::sorted;
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use self::cache::Cache;
@@ -127,7 +126,7 @@ impl<T: Clone + Ord> Interest<T> {
     /// Returns the subscribers for a message on this subject, without using the cache.
     pub fn look_up(&self, subject: &str) -> Interested<T> {
         let mut plain = Vec::new();
-        let mut queues: Map<&Subject, Vec<T>> = Map::new();
+        let mut queues: BTreeMap<&Subject, Vec<T>> = BTreeMap::new();
         if !has_empty_token(subject) {
             self.root.visit(Some(subject), &mut |node| {
                 plain.extend_from_slice(&node.plain);
@@ -137,10 +136,10 @@ impl<T: Clone + Ord> Interest<T> {
                 false
             });
         }
-        sorted::sort(&mut plain);
+        plain.sort();
         let mut queues: Vec<_> =
             queues.into_iter().map(|(queue, members)| (Arc::clone(queue), members)).collect();
-        queues.iter_mut().for_each(|(_, members)| sorted::sort(members));
+        queues.iter_mut().for_each(|(_, members)| members.sort());
         Interested { plain, queues }
     }
 

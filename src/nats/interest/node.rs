@@ -1,6 +1,6 @@
 //! The trie of the interest index: one node per pattern, one edge per token.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::nats::Subject;
@@ -9,18 +9,24 @@ use crate::nats::subject::next_token;
 #[derive(Debug, Clone)]
 pub(super) struct Node<T> {
     /// Keys are shared between clones, so that copying a node allocates little.
-    literal: Map<Arc<str>, Arc<Self>>,
+    literal: BTreeMap<Arc<str>, Arc<Self>>,
     /// The child for the token `*`.
     any: Option<Arc<Self>>,
     /// The child for the token `>`.
     rest: Option<Arc<Self>>,
     pub(super) plain: Vec<T>,
-    pub(super) queues: Map<Subject, Vec<T>>,
+    pub(super) queues: BTreeMap<Subject, Vec<T>>,
 }
 
 impl<T> Default for Node<T> {
     fn default() -> Self {
-        Self { literal: Map::new(), any: None, rest: None, plain: Vec::new(), queues: Map::new() }
+        Self {
+            literal: BTreeMap::new(),
+            any: None,
+            rest: None,
+            plain: Vec::new(),
+            queues: BTreeMap::new(),
+        }
     }
 }
 

@@ -1,6 +1,7 @@
 //! Reads plain values from JSON: numbers, texts, lists, and options.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use base64::Engine;
@@ -9,7 +10,6 @@ use serde_json::{Map, Value};
 
 use super::{FromJson, Json, JsonError, Result, one_of, text};
 use crate::kernel::{Ratio, Span, Time};
-use crate::sorted;
 
 /// Reads plain values: each type with its name in Go, and in this crate's errors.
 macro_rules! plain {
@@ -94,7 +94,7 @@ impl<T: FromJson> FromJson for Vec<T> {
     }
 }
 
-impl<T: FromJson> FromJson for sorted::Map<String, T> {
+impl<T: FromJson> FromJson for BTreeMap<String, T> {
     fn read(from: &Json<'_>) -> Result<Self> {
         let Some(fields) = from.value.as_object() else {
             return from.refuse("a map", "map[string]string");

@@ -1,6 +1,7 @@
 //! Writes values as JSON text: compact, in the order of their fields.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::sync::Arc;
 
@@ -9,7 +10,6 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::{Map, Number, Value};
 
 use crate::kernel::{Span, Time};
-use crate::sorted;
 
 /// A type that can be written as JSON.
 pub trait ToJson {
@@ -305,7 +305,7 @@ impl<A: ToJson, B: ToJson> ToJson for (A, B) {
     }
 }
 
-impl<K: AsRef<str>, T: ToJson> ToJson for sorted::Map<K, T> {
+impl<K: AsRef<str>, T: ToJson> ToJson for BTreeMap<K, T> {
     fn write(&self, to: &mut Writer) {
         to.open();
         for (name, value) in self {
@@ -376,7 +376,7 @@ mod tests {
 
     #[test]
     fn a_map_is_an_object() {
-        let map = sorted::Map::from([("b".to_owned(), 2), ("a".to_owned(), 1)]);
+        let map = BTreeMap::from([("b".to_owned(), 2), ("a".to_owned(), 1)]);
         assert_eq!(text(&map), r#"{"a":1,"b":2}"#);
     }
 

@@ -2,6 +2,7 @@
 //! consumers that it does not lead itself (`$JSC.SI.<account>.<stream>`,
 //! `$JSC.CI.<account>.<stream>.<consumer>`), and answers when all have responded or at a timeout.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -21,7 +22,6 @@ use crate::server::answer::{Answer, answer, page, refusal};
 use crate::server::cluster::Cluster;
 use crate::server::hosted::{Effect, Streams};
 use crate::server::meta::Requester;
-use crate::sorted::{Map, Set};
 
 use super::{Call, Outcome, Result};
 
@@ -30,9 +30,9 @@ use super::{Call, Outcome, Result};
 pub(in crate::server) struct Gather {
     what: What,
     pub(in crate::server) requester: Requester,
-    missing: Set<Arc<str>>,
-    streams: Map<Arc<str>, StreamInfo>,
-    consumers: Map<Arc<str>, ConsumerInfo>,
+    missing: BTreeSet<Arc<str>>,
+    streams: BTreeMap<Arc<str>, StreamInfo>,
+    consumers: BTreeMap<Arc<str>, ConsumerInfo>,
     /// The names of those that are offline, and all that is known of consumers among them.
     offline: (Vec<Arc<str>>, Vec<ConsumerInfo>),
 }
@@ -95,7 +95,7 @@ impl Call<'_> {
     }
 
     fn begin(&self, what: What) -> Gather {
-        let (missing, streams, consumers) = (Set::new(), Map::new(), Map::new());
+        let (missing, streams, consumers) = (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
         let (requester, offline) = (self.requester.clone(), Default::default());
         Gather { what, requester, missing, streams, consumers, offline }
     }

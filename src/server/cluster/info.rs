@@ -8,7 +8,6 @@ use crate::kernel::{ProcId, Time};
 use crate::nats::api::{ClusterInfo, PeerInfo, Stamp, StreamAlternate, StreamConfig};
 use crate::nats::hash8;
 use crate::server::group::{GroupRaft, Member};
-use crate::sorted;
 
 use super::next::Next;
 use super::{Asset, Cluster};
@@ -64,7 +63,7 @@ impl Cluster {
         let to_come = self.config.members.iter().map(|(id, _)| id.0);
         let to_come = to_come.filter(|id| !raft.is_member(*id) && raft.progress(*id).is_some());
         let mut all: Vec<u32> = raft.peers().iter().copied().chain(to_come).collect();
-        sorted::sort(&mut all);
+        all.sort();
         all.into_iter()
             .map(|peer| {
                 let name = self.config.member_name(ProcId(peer)).to_owned();

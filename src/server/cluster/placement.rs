@@ -6,7 +6,6 @@ use crate::jetstream::stream::Limits;
 use crate::kernel::{ProcId, Rng, Time};
 use crate::nats::api::{ApiError, ConsumerConfig, Storage, StreamConfig};
 use crate::server::meta::{Assignment, replicas_of};
-use crate::sorted;
 
 use super::Cluster;
 
@@ -92,7 +91,7 @@ impl Cluster {
             chosen => chosen,
         };
         let Some(mut peers) = chosen else { return Err(ApiError::no_peers(NO_PEERS)) };
-        sorted::sort(&mut peers);
+        peers.sort();
         let (candidates, _) = self.by_presence(peers.iter().copied());
         let preferred = candidates[rng.below(candidates.len() as u64) as usize];
         let group = (replicas > 1).then(|| new_stream_group(rng, config));
@@ -139,7 +138,7 @@ impl Cluster {
         let preferred = online[rng.below(online.len() as u64) as usize];
         let mut peers = online;
         peers.extend(offline.iter().take(replicas.saturating_sub(peers.len())));
-        sorted::sort(&mut peers);
+        peers.sort();
         let group = (replicas > 1).then(|| new_consumer_group(rng, config, stream, replicas));
         Ok(Place { peers, group, preferred })
     }

@@ -1,12 +1,12 @@
 //! The state of streams and consumers on disk, and what a power failure leaves of it.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::consumer::Consumer;
 use crate::jetstream::stream::Stream;
 use crate::kernel::Time;
 use crate::server::group::{GroupRaft, Member};
-use crate::sorted::Map;
 
 use super::{HostedStream, Streams};
 
@@ -15,7 +15,7 @@ use super::{HostedStream, Streams};
 pub(super) struct Synced {
     pub(super) stream: Stream,
     pub(super) raft: Option<GroupRaft>,
-    consumers: Map<Arc<str>, (Consumer, Option<GroupRaft>)>,
+    consumers: BTreeMap<Arc<str>, (Consumer, Option<GroupRaft>)>,
 }
 
 impl Streams {

@@ -21,6 +21,7 @@ mod sourcing_message;
 mod streams;
 mod upkeep;
 
+use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
@@ -28,7 +29,6 @@ use crate::jetstream::stream::{Leader, Stream};
 use crate::kernel::TimerId;
 use crate::nats::Subject;
 use crate::nats::api::Storage;
-use crate::sorted::Map;
 
 use super::group::Member;
 use super::meta::Requester;
@@ -55,13 +55,13 @@ pub struct HostedStream {
     /// True if this server leads the stream.
     pub leading: bool,
     /// Its consumers that have a replica on this server.
-    pub consumers: Map<Arc<str>, HostedConsumer>,
+    pub consumers: BTreeMap<Arc<str>, HostedConsumer>,
     /// State that only the leader has.
     pub leader: Leader,
     /// Its mirror or sources, if it is led here.
     pub sourcings: Sourcings,
     /// The requests that are answered when an entry is applied, by the entry's index.
-    waiting: Map<u64, Requester>,
+    waiting: BTreeMap<u64, Requester>,
     /// The request that created the stream, until the stream has its first leader.
     pub(super) created_for: Option<Requester>,
     /// The timer for the next message that expires or is due by a schedule.
@@ -107,9 +107,9 @@ impl HostedStream {
             stream,
             group,
             leading: false,
-            consumers: Map::new(),
+            consumers: BTreeMap::new(),
             leader: Leader::default(),
-            waiting: Map::new(),
+            waiting: BTreeMap::new(),
             created_for: None,
             expiry: None,
             expiring: None,

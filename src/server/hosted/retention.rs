@@ -4,6 +4,7 @@
 //! messages: it takes the removal through the stream's log, so that all replicas stay the same. A new
 //! leader checks all messages once, because the previous one may not have finished.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::store::StoredMessage;
@@ -12,7 +13,6 @@ use crate::kernel::{Span, Time};
 use crate::nats::api::Retention;
 use crate::server::cluster::Cluster;
 use crate::server::{Context, Timer};
-use crate::sorted::Map;
 
 use super::{Effect, Effects, HostedConsumer, HostedStream, LedStream};
 
@@ -21,7 +21,7 @@ const SWEEP_AGAIN: Span = Span::secs(1);
 
 /// Returns whether one of these consumers wants messages on this subject. With interest retention, other
 /// messages are not stored.
-fn is_wanted_by(consumers: &Map<Arc<str>, HostedConsumer>, subject: &str) -> bool {
+fn is_wanted_by(consumers: &BTreeMap<Arc<str>, HostedConsumer>, subject: &str) -> bool {
     consumers.values().any(|hosted| hosted.consumer.matches(subject))
 }
 
@@ -30,7 +30,7 @@ fn is_wanted_by(consumers: &Map<Arc<str>, HostedConsumer>, subject: &str) -> boo
 pub(super) fn may_be_wanted(
     cluster: &Cluster,
     now: Time,
-    consumers: &Map<Arc<str>, HostedConsumer>,
+    consumers: &BTreeMap<Arc<str>, HostedConsumer>,
 ) -> impl Fn(&str) -> bool {
     let knows_all = cluster.knows_consumers(now);
     move |subject| !knows_all || is_wanted_by(consumers, subject)

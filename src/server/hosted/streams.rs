@@ -1,5 +1,6 @@
 //! All streams that have a replica on a server, and the ways to find something in them.
 
+use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
@@ -7,7 +8,6 @@ use crate::nats::api::Storage;
 use crate::server::Context;
 use crate::server::cluster::{Asset, Cluster};
 use crate::server::group::{GroupRaft, GroupState, Member};
-use crate::sorted::Map;
 
 use super::{
     ConsumerId, ConsumerStep, Effect, Effects, HostedConsumer, HostedStream, LeaderStep, LedStream,
@@ -17,7 +17,7 @@ use super::{
 /// The streams that have a replica on a server.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Streams {
-    all: Map<Arc<str>, HostedStream>,
+    all: BTreeMap<Arc<str>, HostedStream>,
     /// True if the timer for moves is set.
     pub(super) moving: bool,
 }
@@ -38,7 +38,7 @@ pub(crate) enum GroupEvent {
 }
 
 impl Deref for Streams {
-    type Target = Map<Arc<str>, HostedStream>;
+    type Target = BTreeMap<Arc<str>, HostedStream>;
 
     fn deref(&self) -> &Self::Target {
         &self.all

@@ -5,8 +5,7 @@ mod moves;
 #[cfg(test)]
 mod tests;
 
-use crate::sorted;
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::backup::Backup;
@@ -32,7 +31,7 @@ pub struct Assignment {
     /// The servers it moves to, until the move is done.
     pub desired: Option<Desired>,
     /// Its consumers, by name.
-    pub consumers: Arc<Map<Arc<str>, ConsumerAssignment>>,
+    pub consumers: Arc<BTreeMap<Arc<str>, ConsumerAssignment>>,
 }
 
 impl Assignment {
@@ -179,7 +178,7 @@ pub enum MetaCommand {
 /// The streams of a cluster.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct MetaState {
-    pub(super) streams: Arc<Map<Arc<str>, Assignment>>,
+    pub(super) streams: Arc<BTreeMap<Arc<str>, Assignment>>,
     /// The number of moves that have begun.
     pub(super) moves: u64,
 }
@@ -293,7 +292,7 @@ impl MetaState {
     pub(super) fn consumers_mut(
         &mut self,
         stream: &str,
-    ) -> Option<&mut Map<Arc<str>, ConsumerAssignment>> {
+    ) -> Option<&mut BTreeMap<Arc<str>, ConsumerAssignment>> {
         let assignment = Arc::make_mut(&mut self.streams).get_mut(stream)?;
         Some(Arc::make_mut(&mut assignment.consumers))
     }
@@ -305,9 +304,9 @@ impl MetaState {
             self.streams.values().filter(|assignment| assignment.peers.contains(server)).count()
         };
         let mut servers = servers.to_vec();
-        sorted::sort_by_key(&mut servers, |server| (load(server), *server));
+        servers.sort_by_key(|server| (load(server), *server));
         servers.truncate(replicas);
-        sorted::sort(&mut servers);
+        servers.sort();
         (servers.len() == replicas).then_some(servers)
     }
 }

@@ -1,5 +1,6 @@
 //! Client connections: the operations that clients send, and the answers of the server.
 
+use std::collections::BTreeMap;
 use std::collections::VecDeque;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -14,7 +15,6 @@ use super::domain::domain_free;
 use super::traces::TOO_LARGE;
 use super::{Change, Context, Target, Timer};
 use crate::server::{Frame, Note, ServerConfig};
-use crate::sorted::Map;
 
 /// The number of closed connections that a server remembers (nats-server: 10,000).
 const PAST: usize = 100;
@@ -31,7 +31,7 @@ pub struct ClientConn {
     /// The options in its `CONNECT`.
     pub options: ConnectOptions,
     /// Its subscriptions.
-    pub subs: Map<Sid, ClientSub>,
+    pub subs: BTreeMap<Sid, ClientSub>,
     /// The messages it has sent and received.
     pub traffic: Traffic,
     /// The time it last published or changed its subscriptions.
@@ -90,7 +90,7 @@ pub(crate) struct Violation {
 pub struct Clients {
     config: Arc<ServerConfig>,
     server_id: Arc<str>,
-    pub(super) all: Map<ConnId, ClientConn>,
+    pub(super) all: BTreeMap<ConnId, ClientConn>,
     /// The number of clients that ever connected.
     pub(super) connected: u64,
     /// The last closed connections, with the times at which they were closed.
@@ -100,7 +100,7 @@ pub struct Clients {
 }
 
 impl Deref for Clients {
-    type Target = Map<ConnId, ClientConn>;
+    type Target = BTreeMap<ConnId, ClientConn>;
 
     fn deref(&self) -> &Self::Target {
         &self.all
@@ -109,7 +109,7 @@ impl Deref for Clients {
 
 impl Clients {
     pub(super) fn new(config: Arc<ServerConfig>, server_id: Arc<str>) -> Self {
-        let (all, connected, past, published) = (Map::new(), 0, VecDeque::new(), (0, 0));
+        let (all, connected, past, published) = (BTreeMap::new(), 0, VecDeque::new(), (0, 0));
         Self { config, server_id, all, connected, past, published }
     }
 
@@ -124,7 +124,7 @@ impl Clients {
             id,
             since: cx.now(),
             options,
-            subs: Map::new(),
+            subs: BTreeMap::new(),
             traffic: Traffic::default(),
             active: cx.now(),
             pings_out: 0,

@@ -4,11 +4,11 @@
 //! other servers of its cluster have leaf links of their own. A hub's server sends its leaves all interest
 //! that it knows. No interest is sent to the cluster it came from, so no message comes back.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::kernel::ConnId;
 use crate::server::{Frame, LeafOp, RouteOp};
-use crate::sorted::Set;
 
 use super::domain::{DOMAIN_QUEUE, LOOP_PREFIX};
 use super::leafs::Leaf;
@@ -75,7 +75,7 @@ impl Router {
 
     /// Sends all relevant interest over a new leaf connection.
     pub(super) fn tell_leaf_all(&mut self, cx: &mut Context<'_>, conn: ConnId) {
-        let mut keys: Set<Key> = self.offers().into_iter().collect();
+        let mut keys: BTreeSet<Key> = self.offers().into_iter().collect();
         keys.extend(self.local.keys().cloned());
         for route in self.routes.all.values() {
             keys.extend(route.wanted().cloned());
@@ -123,7 +123,7 @@ impl Router {
 
     /// Returns the interest of all leaf nodes connected here, as sent over a new route.
     pub(super) fn interest_of_leafs(&self) -> Vec<RouteOp> {
-        let mut wanted: Set<(Arc<str>, Key)> = Set::new();
+        let mut wanted: BTreeSet<(Arc<str>, Key)> = BTreeSet::new();
         for leaf in self.leafs.values().filter(|leaf| leaf.remote.is_none()) {
             wanted.extend(leaf.interest.keys().map(|key| (Arc::clone(&leaf.cluster), key.clone())));
         }

@@ -3,12 +3,12 @@
 //! A server of the leaf dials one of its hub, and another one when that dies. A message crosses only if
 //! there is interest on the other side, and never returns to the cluster it came from.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{ConnId, ProcId, Span};
 use crate::nats::{Message, Subject};
 use crate::server::{Frame, LEAF_PORT, LeafInfo, LeafOp, LeafRemote, Note};
-use crate::sorted::Map;
 
 use super::{Change, Context, Key, Router, Timer};
 
@@ -36,9 +36,9 @@ pub(super) struct Leaf {
     pub(super) deny_in: Vec<Subject>,
     pub(super) pings_out: u32,
     /// The interest of the other side, as with routes.
-    pub(super) interest: Map<Key, u32>,
+    pub(super) interest: BTreeMap<Key, u32>,
     /// The interest sent to the other side.
-    pub(super) sent: Map<Key, u32>,
+    pub(super) sent: BTreeMap<Key, u32>,
 }
 
 /// A read-only view of a leaf connection.
@@ -125,8 +125,8 @@ impl Router {
             deny_out: Vec::new(),
             deny_in: Vec::new(),
             pings_out: 0,
-            interest: Map::new(),
-            sent: Map::new(),
+            interest: BTreeMap::new(),
+            sent: BTreeMap::new(),
         };
         self.leafs.insert(conn, leaf);
         cx.set_timer(self.config.settings.ping_interval, Timer::Ping(conn));

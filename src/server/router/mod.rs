@@ -18,13 +18,13 @@ mod tests;
 mod trace;
 mod traces;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{ConnId, Port, ProcId, Span};
 use crate::nats::interest::Interest;
 use crate::nats::protocol::{ServerOp, Sid};
 use crate::nats::{Message, Subject, hash8};
-use crate::sorted::Map;
 
 use super::config::ServerConfig;
 use super::frame::{Frame, LEAF_PORT, LeafOp, ROUTE_PORT, RouteOp};
@@ -119,12 +119,12 @@ pub struct Router {
     pub(super) clients: Clients,
     pub(super) routes: routes::Routes,
     /// Connections to servers of other clusters.
-    leafs: Map<ConnId, leafs::Leaf>,
+    leafs: BTreeMap<ConnId, leafs::Leaf>,
     /// The hubs that are being dialled.
-    dialling: Map<usize, leafs::Dialling>,
+    dialling: BTreeMap<usize, leafs::Dialling>,
     interest: Interest<Target>,
     /// The interest of this server's own clients and streams, as sent to the other servers.
-    local: Map<Key, u32>,
+    local: BTreeMap<Key, u32>,
     /// Traces of messages that wait for streams.
     pub(super) traces: traces::Traces,
     /// True if the server shuts down, and dials no longer.
@@ -144,10 +144,10 @@ impl Router {
             routes: routes::Routes::new(config.me),
             config,
             id,
-            leafs: Map::new(),
-            dialling: Map::new(),
+            leafs: BTreeMap::new(),
+            dialling: BTreeMap::new(),
             interest: Interest::default(),
-            local: Map::new(),
+            local: BTreeMap::new(),
             traces: traces::Traces::default(),
             is_stopping: false,
             has_left: false,

@@ -4,11 +4,11 @@
 //! route only if there is interest on the other side. A message from a route is never forwarded over
 //! another one.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{ConnId, ProcId, Span};
 use crate::server::{Frame, ROUTE_PORT, RouteOp};
-use crate::sorted::Map;
 
 use super::peers::Away;
 use super::{Change, Context, Key, ROUTE_PING, Router, Target, Timer};
@@ -22,9 +22,9 @@ pub(super) struct Route {
     pub(super) conn: ConnId,
     pub(super) pings_out: u32,
     /// The interest there: the number of members of each queue group, 1 for plain interest.
-    interest: Map<Key, u32>,
+    interest: BTreeMap<Key, u32>,
     /// The interest of leaf nodes that are connected there, by their clusters.
-    leafs: Map<Arc<str>, Map<Key, u32>>,
+    leafs: BTreeMap<Arc<str>, BTreeMap<Key, u32>>,
 }
 
 impl Route {
@@ -37,7 +37,7 @@ impl Route {
 
     /// Returns the interest of a server itself, or of a cluster's leaf nodes connected to it, and the
     /// target for that interest.
-    fn of(&mut self, peer: ProcId, origin: Option<Arc<str>>) -> (&mut Map<Key, u32>, Target) {
+    fn of(&mut self, peer: ProcId, origin: Option<Arc<str>>) -> (&mut BTreeMap<Key, u32>, Target) {
         match origin {
             None => (&mut self.interest, Target::Route(peer)),
             Some(cluster) => {
@@ -49,7 +49,7 @@ impl Route {
 
     /// Returns all interest there.
     pub(super) fn wanted(&self) -> impl Iterator<Item = &Key> {
-        self.interest.keys().chain(self.leafs.values().flat_map(Map::keys))
+        self.interest.keys().chain(self.leafs.values().flat_map(BTreeMap::keys))
     }
 }
 
@@ -58,14 +58,14 @@ impl Route {
 pub(crate) struct Routes {
     /// This server.
     pub(super) me: ProcId,
-    pub(super) all: Map<ProcId, Route>,
+    pub(super) all: BTreeMap<ProcId, Route>,
     /// Servers of the cluster that were connected and no longer are.
-    pub(super) away: Map<ProcId, Away>,
+    pub(super) away: BTreeMap<ProcId, Away>,
 }
 
 impl Routes {
     pub(super) fn new(me: ProcId) -> Self {
-        Self { me, all: Map::new(), away: Map::new() }
+        Self { me, all: BTreeMap::new(), away: BTreeMap::new() }
     }
 
     /// Dials another server of the cluster, if there is no route to it.
@@ -97,7 +97,7 @@ impl Routes {
 
     fn begin(&mut self, conn: ConnId, peer: ProcId) {
         self.away.remove(&peer);
-        let route = Route { conn, pings_out: 0, interest: Map::new(), leafs: Map::new() };
+        let route = Route { conn, pings_out: 0, interest: BTreeMap::new(), leafs: BTreeMap::new() };
         self.all.insert(peer, route);
     }
 

@@ -4,13 +4,13 @@
 //! Recipients on this server are returned one by one, because a recipient may send messages of its own before
 //! the next one gets this message; other servers get it in the end.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{ConnId, ProcId, Rng, Time};
 use crate::nats::interest::Interested;
 use crate::nats::{Message, Subject};
 use crate::server::{Account, Note, RouteOp};
-use crate::sorted::Map;
 
 use super::domain::{DOMAIN_QUEUE, Refusal};
 use super::leafs::send_leaf;
@@ -28,9 +28,9 @@ struct Forward {
 #[derive(Debug, Default)]
 struct Forwards {
     /// Servers of this cluster.
-    routes: Map<ProcId, Forward>,
+    routes: BTreeMap<ProcId, Forward>,
     /// Servers of other clusters.
-    leafs: Map<ConnId, Forward>,
+    leafs: BTreeMap<ConnId, Forward>,
 }
 
 impl Forwards {

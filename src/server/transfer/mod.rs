@@ -8,9 +8,10 @@
 mod receive;
 mod send;
 
+use std::collections::BTreeMap;
+
 use crate::kernel::Span;
 use crate::nats::Subject;
-use crate::sorted::Map;
 
 use super::hosted::ServerParts;
 
@@ -24,9 +25,9 @@ const SILENCE: Span = Span::secs(5);
 #[derive(Debug, Clone, Default)]
 pub(super) struct Transfers {
     /// Streams that are being backed up, by the subject on which their chunks are acknowledged.
-    sendings: Map<Subject, Sending>,
+    sendings: BTreeMap<Subject, Sending>,
     /// Streams that are being restored, by the subject of their chunks.
-    receivings: Map<Subject, Receiving>,
+    receivings: BTreeMap<Subject, Receiving>,
 }
 
 impl Transfers {

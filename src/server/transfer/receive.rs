@@ -1,6 +1,7 @@
 //! Receiving a stream: its chunks are acknowledged; the empty message after them creates the stream, and is
 //! answered like a request to create one.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -20,7 +21,6 @@ use crate::server::cluster::Place;
 use crate::server::hosted::{Effect, ServerParts};
 use crate::server::meta::{Assignment, ConsumerAssignment, MetaCommand, Requester};
 use crate::server::router::{Change, Target};
-use crate::sorted::Map;
 
 use super::{SILENCE, Transfers};
 
@@ -124,7 +124,7 @@ impl Receiving {
         let Place { peers, group, preferred } = place;
         let (created, consumers) = (cx.now(), Arc::default());
         let mut assignment = Assignment { config, created, peers, group, desired: None, consumers };
-        let mut consumers = Map::new();
+        let mut consumers = BTreeMap::new();
         for saved in &content.consumers {
             let config = admitted(&assignment.config, &saved.config, &consumers).map_err(wrong)?;
             let place = cluster.place_consumer(cx.now(), cx.rng(), &config, &assignment);
@@ -143,7 +143,7 @@ impl Receiving {
 fn admitted(
     stream: &StreamConfig,
     config: &ConsumerConfig,
-    others: &Map<Arc<str>, ConsumerAssignment>,
+    others: &BTreeMap<Arc<str>, ConsumerAssignment>,
 ) -> Result<ConsumerConfig, ApiError> {
     let others: Vec<&ConsumerConfig> = others.values().map(|other| &*other.config).collect();
     let around = Surroundings {

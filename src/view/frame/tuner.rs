@@ -2,7 +2,6 @@
 //! slider is one input.
 
 use crate::kernel::{LinkSpec, Ratio, Span};
-use crate::sorted;
 use crate::view::text::{loss, size};
 use crate::world::Input;
 
@@ -140,7 +139,7 @@ impl Tuner {
         let usual = property.usual().iter().map(|value| property.with(self.spec, *value));
         let mut steps: Vec<LinkSpec> =
             usual.chain([property.of(self.spec, self.usual), self.spec]).collect();
-        sorted::sort_by_key(&mut steps, |step| property.rank(step));
+        steps.sort_by_key(|step| property.rank(step));
         steps.dedup_by_key(|step| property.rank(step));
         steps
     }

@@ -7,7 +7,6 @@ use crate::client::{Behaviour, Call, Client, Doing, OpId, OpRecord, Outcome, Tal
 use crate::kernel::{ProcId, ProcState};
 use crate::nats::api::PubAck;
 use crate::nats::{Message, json};
-use crate::sorted;
 use crate::view::caption::{describe_call, kv, object};
 use crate::view::cast::Cast;
 use crate::view::doing;
@@ -258,7 +257,7 @@ fn messages(cast: Cast<'_>, client: &Client) -> Section {
         .filter(|(_, op)| op.is_lasting())
         .flat_map(|(id, op)| op.received.iter().map(move |(at, message)| (id, *at, message)))
         .collect();
-    sorted::sort_by_key(&mut received, |(id, at, _)| (std::cmp::Reverse(*at), *id));
+    received.sort_by_key(|(id, at, _)| (std::cmp::Reverse(*at), *id));
     let rows = received.into_iter().take(ROWS).map(|(_, at, message)| Row {
         tone: Some(Token::of_subject(&message.subject)),
         ..row(vec![

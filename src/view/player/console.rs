@@ -7,7 +7,6 @@ use crate::client::object::{File, Got};
 use crate::console::{Completion, Entry, Output, Session, TRACES};
 use crate::kernel::{EventId, EventKind};
 use crate::lesson::Play;
-use crate::sorted;
 use crate::world::{Input, Note, Role, Topology};
 
 use super::Player;
@@ -77,7 +76,7 @@ impl Player {
             .filter(|(_, entry)| entry.is_visible_at(world.position()))
             .map(|(session, entry)| (entry.clone(), session.render(entry, world)))
             .collect();
-        sorted::sort_by_key(&mut printed, |(entry, _)| entry.position);
+        printed.sort_by_key(|(entry, _)| entry.position);
         printed
     }
 }

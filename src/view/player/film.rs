@@ -6,7 +6,6 @@
 use std::cmp::Reverse;
 
 use crate::kernel::{Span, Time};
-use crate::sorted;
 use crate::view::caption::Story;
 use crate::view::lesson::{FilmView, MomentView};
 use crate::view::text::brief;
@@ -177,9 +176,7 @@ impl Film {
         if told.len() > most {
             // Of equals the first: the later ones follow from it.
             let mut order: Vec<usize> = (0..told.len()).collect();
-            sorted::sort_by_key(&mut order, |n| {
-                (Reverse(told.get(*n).map(|(weight, _)| *weight)), *n)
-            });
+            order.sort_by_key(|n| (Reverse(told.get(*n).map(|(weight, _)| *weight)), *n));
             let kept: Vec<usize> = order.into_iter().take(most).collect();
             let mut place = 0..;
             told.retain(|_| place.next().is_some_and(|n| kept.contains(&n)));

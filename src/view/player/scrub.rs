@@ -1,7 +1,6 @@
 //! The transport's data: scrubber, branches, times.
 
 use crate::kernel::BranchId;
-use crate::sorted;
 use crate::view::caption::describe_input;
 use crate::view::files;
 use crate::view::frame::{BranchInfo, Bucket, Busy, Milestone, Transport};
@@ -115,7 +114,7 @@ impl Timeline {
         }
         let most = events.iter().copied().max().unwrap_or(0).max(1) as f64;
         for (bucket, events) in buckets.iter_mut().zip(events) {
-            sorted::sort(&mut bucket.counts);
+            bucket.counts.sort();
             // The square root keeps small bars visible beside an event storm.
             bucket.height = (events as f64 / most).sqrt();
         }

@@ -1,8 +1,9 @@
 //! Steps that matter: from one milestone to the next, and back. While the user steps, time stands still
 //! between the presses, whatever is done to the world.
 
+use std::collections::BTreeSet;
+
 use crate::kernel::EventId;
-use crate::sorted::Set;
 use crate::view::caption;
 use crate::view::cast::Cast;
 use crate::view::causes::causes;
@@ -69,7 +70,7 @@ impl Timeline {
         let cast = Cast::new(self.world());
         let Some(last) = scenes.last().map(|scene| scene.hop) else { return };
         let events = (last.first.0..last.end.0).map(EventId);
-        let all: Set<EventId> =
+        let all: BTreeSet<EventId> =
             events.flat_map(|event| causes(cast, event)).map(|event| event.id).collect();
         scenes.retain(|Scene { hop, .. }| {
             let is_hop = hop.class.is_some() || hop.milestone;

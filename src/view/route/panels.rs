@@ -1,7 +1,7 @@
 //! Lines that join whole panels. They are computed all together, so that those that leave a panel at the same
 //! side, or share the room between panels, are parallel.
 
-use crate::sorted::{self, Map};
+use std::collections::BTreeMap;
 
 use super::super::frame::Point;
 use super::{Ways, straightened};
@@ -53,7 +53,7 @@ impl Ways<'_> {
         let plans: Vec<Plan> = pairs.iter().map(|(a, b)| self.plan(*a, *b)).collect();
         let places = self.places(&plans);
         // The lines that share each room.
-        let mut rooms: Map<(bool, i64), Vec<usize>> = Map::new();
+        let mut rooms: BTreeMap<(bool, i64), Vec<usize>> = BTreeMap::new();
         for (n, plan) in plans.iter().enumerate() {
             rooms.entry(self.room_key(plan)).or_default().push(n);
         }
@@ -121,7 +121,7 @@ impl Ways<'_> {
     /// Returns the ends of all lines. Those at one side are in the order of their other ends. None is in the
     /// very middle, where links are.
     fn places(&self, plans: &[Plan]) -> Vec<[f64; 2]> {
-        let mut sides: Map<End, Vec<(i64, usize, usize)>> = Map::new();
+        let mut sides: BTreeMap<End, Vec<(i64, usize, usize)>> = BTreeMap::new();
         for (n, plan) in plans.iter().enumerate() {
             for end in 0..2 {
                 let (Some(here), Some((there, _))) = (plan.ends.get(end), plan.ends.get(1 - end))
@@ -135,7 +135,7 @@ impl Ways<'_> {
         }
         let mut places = vec![[0.0; 2]; plans.len()];
         for (side, ends) in sides.iter_mut() {
-            sorted::sort_by_key(ends, |end| *end);
+            ends.sort_by_key(|end| *end);
             let (low, high) = self.range(*side);
             let share = (high - low) / (ends.len() as f64 + 1.0);
             // Opposite sides differ, so that crossing lines do not meet.

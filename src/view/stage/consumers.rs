@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use crate::nats::api::ConsumerInfo;
-use crate::sorted;
 use crate::view::a11y;
 use crate::view::bucket::Watcher;
 use crate::view::entity::Entity;
@@ -70,7 +69,7 @@ pub(super) fn draw(
     }
     // All carets take their places before the first label looks for one.
     let mut order: Vec<&mut (ConsumerMark, [String; 2])> = marks.iter_mut().collect();
-    sorted::sort_by_key(&mut order, |(mark, _)| mark.at.x as i64);
+    order.sort_by_key(|(mark, _)| mark.at.x as i64);
     for group in order.chunk_by_mut(|(a, _), (b, _)| b.at.x - a.at.x <= CLOSE) {
         labels(room, rect, group);
     }

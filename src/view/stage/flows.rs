@@ -1,8 +1,8 @@
 //! Flows between streams: lines from tape to tape, and a badge with the state on each mirror or aggregate.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::sorted::Map;
 use crate::view::content::{StoredMessage, Stream};
 use crate::view::entity::Entity;
 use crate::view::flow::{Flow, FlowState, lag};
@@ -43,8 +43,8 @@ pub(super) fn draw(
             layout.map_or(0, |layout| if layout.folded && !near { 0 } else { layout.tapes.len() });
         (cluster, place.map(|(.., place)| *place).filter(|place| *place < drawn))
     };
-    let mut bundles: Map<(End, End), Vec<&Flow<'_>>> = Map::new();
-    let mut pairs: joins::Pairs<'_> = Map::new();
+    let mut bundles: BTreeMap<(End, End), Vec<&Flow<'_>>> = BTreeMap::new();
+    let mut pairs: joins::Pairs<'_> = BTreeMap::new();
     for flow in view.flows {
         let Some(cluster) = flow.origin_cluster else { continue };
         let near = is_near(view.selected, flow);
@@ -64,7 +64,7 @@ pub(super) fn draw(
     let walls: Vec<Rect> = view.layout.clusters.iter().map(wall).collect();
     let ways = Ways::new(view.layout.view, &walls);
     // The number of lines at each end, and of those already drawn.
-    let mut at: Map<(End, bool), (usize, usize)> = Map::new();
+    let mut at: BTreeMap<(End, bool), (usize, usize)> = BTreeMap::new();
     for (from, to) in bundles.keys() {
         at.entry((*from, false)).or_default().0 += 1;
         at.entry((*to, true)).or_default().0 += 1;
@@ -191,7 +191,7 @@ pub(super) fn plate(
         }
     }
     let length = |(a, b): &(Point, Point)| -(a.distance(*b) as i64);
-    crate::sorted::sort_by_key(&mut legs, length);
+    legs.sort_by_key(length);
     let whole = |rect: &Rect| {
         let crossed = |wall: &Rect| wall.overlaps(rect) && !wall.contains(rect);
         let free = line.selected || !walls.iter().any(crossed);

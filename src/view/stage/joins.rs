@@ -1,7 +1,8 @@
 //! Flows between clusters whose streams are not drawn: all flows between the same two clusters are one line,
 //! from panel to panel, with an arrowhead at each end where messages arrive.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
+
 use crate::view::flow::Flow;
 use crate::view::frame::{FlowLine, Rect};
 use crate::view::room::Room;
@@ -12,7 +13,7 @@ use super::View;
 use super::flows::{line, plate, together, words};
 
 /// The flows between two clusters: first those from the first to the second.
-pub(super) type Pairs<'a> = Map<(usize, usize), [Vec<&'a Flow<'a>>; 2]>;
+pub(super) type Pairs<'a> = BTreeMap<(usize, usize), [Vec<&'a Flow<'a>>; 2]>;
 
 /// Draws the lines. Those in `over` lie above them.
 pub(super) fn draw(

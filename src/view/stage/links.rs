@@ -1,6 +1,7 @@
 //! Links: the connections of servers and apps, and their state.
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
+
 use crate::view::text::link_properties;
 use std::sync::Arc;
 
@@ -23,7 +24,7 @@ pub(super) fn draw(
     apps: &[AppPill],
 ) -> Vec<LinkLine> {
     let mut lines = Vec::new();
-    let mut joined = Map::new();
+    let mut joined = BTreeMap::new();
     for (n, a) in servers.iter().enumerate() {
         for b in servers.iter().skip(n + 1) {
             let line = between_servers(view, room, a, b, &joined);
@@ -67,7 +68,7 @@ fn between_servers(
     room: &mut Room,
     a: &ServerHex,
     b: &ServerHex,
-    joined: &Map<(usize, usize), Option<LinkSpec>>,
+    joined: &BTreeMap<(usize, usize), Option<LinkSpec>>,
 ) -> Option<LinkLine> {
     let world = view.cast.world();
     let (cluster_a, cluster_b) = (world.cluster_of(a.process)?, world.cluster_of(b.process)?);

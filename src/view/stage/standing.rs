@@ -5,7 +5,6 @@ use crate::client::Outcome;
 use crate::kernel::{ProcId, ProcState, Time};
 use crate::nats::api::PubAck;
 use crate::nats::json;
-use crate::sorted;
 use crate::view::cast::Cast;
 use crate::view::content::{held_until, last_seq};
 use crate::view::text::{count, grouped};
@@ -117,7 +116,7 @@ fn lost(stream: &StreamView<'_>, acked: &[Acked]) -> (u64, u64) {
         ack.cluster == stream.cluster && ack.stream == **stream.name && ack.since >= created
     });
     let mut seqs: Vec<u64> = own.map(|ack| ack.seq).collect();
-    sorted::sort(&mut seqs);
+    seqs.sort();
     // A message in the log of any server is not lost, even if it is not in the stream yet.
     let held = stream.replicas.iter().map(held_until).max().unwrap_or(0);
     // If two messages got the same sequence, the first one was lost before.

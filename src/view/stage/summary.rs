@@ -103,7 +103,7 @@ fn spread(streams: &[StreamView<'_>], cluster: usize) -> Vec<(ProcId, usize)> {
             None => spread.push((leader, 1)),
         }
     }
-    crate::sorted::sort_by_key(&mut spread, |(server, _)| *server);
+    spread.sort_by_key(|(server, _)| *server);
     spread
 }
 

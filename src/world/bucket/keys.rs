@@ -1,5 +1,6 @@
 //! A key-value bucket: keys, each with the revisions that are still in the stream.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::kv::Operation;
@@ -7,7 +8,6 @@ use crate::jetstream::store::{StoredMessage, Ttl};
 use crate::jetstream::stream::Stream;
 use crate::kernel::{Span, Time};
 use crate::nats::api::StreamConfig;
-use crate::sorted::Map;
 
 use super::{MOST, Place};
 
@@ -93,7 +93,7 @@ impl Bucket {
     /// Reads a bucket from its stream.
     pub fn of(stream: &Stream) -> Self {
         let mut bucket = Self::default();
-        let mut keys: Map<String, Vec<Revision>> = Map::new();
+        let mut keys: BTreeMap<String, Vec<Revision>> = BTreeMap::new();
         let mut seen = 0;
         for message in stream.store().iter_back_from(u64::MAX).take(MOST) {
             seen += 1;

@@ -1,12 +1,12 @@
 //! An object store: objects with the chunks they consist of, and chunks that no object owns.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::Dialect;
 use crate::client::object::ObjectInfo;
 use crate::jetstream::store::StoredMessage;
 use crate::jetstream::stream::Stream;
-use crate::sorted::{self, Map};
 
 use super::{MOST, Place};
 
@@ -57,7 +57,7 @@ impl ObjectStore {
     /// Reads an object store from its stream.
     pub fn of(stream: &Stream) -> Self {
         let mut store = Self::default();
-        let mut uploads: Map<String, Upload> = Map::new();
+        let mut uploads: BTreeMap<String, Upload> = BTreeMap::new();
         let mut seen = 0;
         for message in stream.store().iter_back_from(u64::MAX).take(MOST) {
             seen += 1;
@@ -92,8 +92,8 @@ impl ObjectStore {
             }
         }
         store.orphans = uploads.into_values().collect();
-        sorted::sort_by_key(&mut store.orphans, |upload| upload.chunks.first().copied());
-        sorted::sort_by(&mut store.objects, |a, b| a.name < b.name);
+        store.orphans.sort_by_key(|upload| upload.chunks.first().copied());
+        store.objects.sort_by(|a, b| a.name.cmp(&b.name));
         store
     }
 

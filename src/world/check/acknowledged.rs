@@ -1,7 +1,7 @@
 //! Acknowledged messages are stored: a client that was told "stored as 7" finds its message there. This is
 //! leader completeness, as clients see it.
 
-use crate::sorted::{Map, Set};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::Violation;
@@ -29,10 +29,10 @@ pub struct Acked {
 /// them.
 #[derive(Debug, Clone, Default)]
 pub struct Acknowledged {
-    open: Map<(ProcId, OpId), Arc<Call>>,
-    acked: Set<Acked>,
+    open: BTreeMap<(ProcId, OpId), Arc<Call>>,
+    acked: BTreeSet<Acked>,
     /// Streams from which messages were removed, or which were deleted.
-    shrunk: Set<(usize, Arc<str>)>,
+    shrunk: BTreeSet<(usize, Arc<str>)>,
     next: u64,
 }
 

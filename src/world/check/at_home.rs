@@ -1,6 +1,7 @@
 //! Denied subjects stay in their cluster: if all links of a cluster deny a subject, a stream there only has
 //! messages that were published there.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::Violation;
@@ -8,7 +9,6 @@ use crate::kernel::EventId;
 use crate::nats::protocol::ClientOp;
 use crate::nats::subject::matches;
 use crate::server::Frame;
-use crate::sorted::Set;
 use crate::world::{EventKind, Topology, World};
 
 /// A message published by a client: cluster, subject and text.
@@ -17,7 +17,7 @@ type Published = (usize, Arc<str>, Vec<u8>);
 /// Watches the trace of one world and remembers the published messages that must stay in their cluster.
 #[derive(Debug, Clone, Default)]
 pub struct AtHome {
-    published: Set<Published>,
+    published: BTreeSet<Published>,
     next: u64,
 }
 

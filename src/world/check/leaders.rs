@@ -1,6 +1,6 @@
 //! At most one leader per term: the election safety of Raft (Ongaro and Ousterhout 2014, figure 3).
 
-use crate::sorted::Map;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::Violation;
@@ -12,7 +12,7 @@ use crate::world::{EventKind, Note, World};
 /// events, it must be called often enough.
 #[derive(Debug, Clone, Default)]
 pub struct Leaders {
-    elected: Map<(usize, Arc<str>, u64), ProcId>,
+    elected: BTreeMap<(usize, Arc<str>, u64), ProcId>,
     next: u64,
 }
 

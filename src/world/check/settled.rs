@@ -4,7 +4,7 @@
 //! A plain acknowledgement may get lost, so only confirmed ones count: a client published it with a reply
 //! subject, and received the empty answer there.
 
-use crate::sorted::{Map, Set};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::Violation;
@@ -22,8 +22,8 @@ type Consumer = (usize, Arc<str>, Arc<str>);
 #[derive(Debug, Clone, Default)]
 pub struct Settled {
     /// Acknowledgements that await confirmation, by client and reply subject.
-    asked: Map<(ProcId, Subject), (Consumer, u64)>,
-    settled: Map<Consumer, Set<u64>>,
+    asked: BTreeMap<(ProcId, Subject), (Consumer, u64)>,
+    settled: BTreeMap<Consumer, BTreeSet<u64>>,
     next: u64,
 }
 
@@ -65,7 +65,7 @@ impl Settled {
 
     /// Returns the number of messages with a confirmed acknowledgement.
     pub fn count(&self) -> usize {
-        self.settled.values().map(Set::len).sum()
+        self.settled.values().map(BTreeSet::len).sum()
     }
 
     fn asked(&mut self, client: ProcId, cluster: usize, message: &Message) {

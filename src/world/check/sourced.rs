@@ -1,6 +1,7 @@
 //! A stream with sources has the messages of each source once, and in their order; and once it has caught
 //! up, it has all that it wants.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::Violation;
@@ -8,7 +9,6 @@ use super::mirrored::{find_wrong, from_the_start, missing, wants};
 use crate::jetstream::sourcing::{position_of, source_id};
 use crate::jetstream::store::MessageStore;
 use crate::nats::api::StreamSource;
-use crate::sorted::Set;
 use crate::world::World;
 
 /// Checks every replica of every stream with sources: the messages of each source must be there once, in
@@ -39,7 +39,7 @@ pub fn sources_are_complete(world: &World) -> Result<(), Violation> {
         let taken = taken(store, &source_id(source));
         let first =
             if from_the_start(source) { 0 } else { taken.first().map_or(0, |(seq, _)| *seq) };
-        let taken: Set<u64> = taken.into_iter().map(|(seq, _)| seq).collect();
+        let taken: BTreeSet<u64> = taken.into_iter().map(|(seq, _)| seq).collect();
         let wanted = origin.iter_from(first).filter(|m| wants(source, &m.subject));
         missing(wanted.map(|message| message.seq), |seq| taken.contains(&seq))
     })

@@ -3,7 +3,7 @@
 //!
 //! A client's answer counts as soon as it is sent, whether it arrives or not.
 
-use crate::sorted::Set;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::handed_on::mirror_of;
@@ -22,7 +22,7 @@ type Task = (usize, Arc<str>, u64);
 /// only its last events, it must be called often enough.
 #[derive(Debug, Clone, Default)]
 pub struct Tasks {
-    answered: Set<Task>,
+    answered: BTreeSet<Task>,
     next: u64,
 }
 

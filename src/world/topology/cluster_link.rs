@@ -1,7 +1,7 @@
 //! A link between two clusters in a topology: which one is the leaf, the properties of the network, and the
 //! denied subjects.
 
-use crate::sorted::Set;
+use std::collections::BTreeSet;
 
 use crate::kernel::{LinkSpec, Span};
 use crate::nats::json::{as_json, words};
@@ -61,8 +61,8 @@ impl ClusterLink {
 /// Checks that the links of a topology are possible.
 pub(super) fn check(topology: &Topology) -> Result<(), TopologyError> {
     let find = |name: &str| topology.clusters.iter().find(|cluster| cluster.name == name);
-    let mut domains: Set<&str> = Set::new();
-    let mut joined: Set<&str> = Set::new();
+    let mut domains: BTreeSet<&str> = BTreeSet::new();
+    let mut joined: BTreeSet<&str> = BTreeSet::new();
     for (n, link) in topology.links.iter().enumerate() {
         let wrong = |why: String| {
             let (from, to) = (link.from.clone(), link.to.clone());

@@ -3,7 +3,7 @@
 mod cluster_link;
 mod numbers;
 
-use crate::sorted::{Map, Set};
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::client::behaviour::Job;
 use crate::client::{Behaviour, Call};
@@ -50,7 +50,7 @@ pub struct Cluster {
     /// and no meta group.
     pub servers: Vec<String>,
     /// The settings of its servers, by name; servers that are not listed have the defaults.
-    pub settings: Map<String, ServerSettings>,
+    pub settings: BTreeMap<String, ServerSettings>,
     /// The links between its servers.
     pub route: LinkSpec,
     /// The links between its servers and their clients.
@@ -225,7 +225,7 @@ const ACCESS: LinkSpec = LinkSpec::latency(Span::micros(200));
 
 impl Cluster {
     pub(super) const fn of(name: String, servers: Vec<String>) -> Self {
-        let settings = Map::new();
+        let settings = BTreeMap::new();
         Self { name, domain: None, servers, settings, route: ROUTE, access: ACCESS }
     }
 }
@@ -268,14 +268,14 @@ impl Topology {
             1..=8 => {}
             n => return Err(TopologyError::TooManyClusters(n)),
         }
-        let mut clusters = Set::new();
+        let mut clusters = BTreeSet::new();
         for cluster in &self.clusters {
             unique(&mut clusters, "cluster", &cluster.name)?;
             if !(1..=MOST_SERVERS).contains(&cluster.servers.len()) {
                 let (cluster, servers) = (cluster.name.clone(), cluster.servers.len());
                 return Err(TopologyError::ServerCount { cluster, servers });
             }
-            let mut servers = Set::new();
+            let mut servers = BTreeSet::new();
             for server in &cluster.servers {
                 unique(&mut servers, "server", server)?;
             }
@@ -286,7 +286,7 @@ impl Topology {
         }
         numbers::check(self).map_err(TopologyError::Number)?;
         cluster_link::check(self)?;
-        let mut clients = Set::new();
+        let mut clients = BTreeSet::new();
         for client in &self.clients {
             unique(&mut clients, "client", &client.name)?;
             self.validate_client(client)?;
@@ -337,7 +337,7 @@ impl Topology {
 }
 
 fn unique<'a>(
-    seen: &mut Set<&'a str>,
+    seen: &mut BTreeSet<&'a str>,
     what: &'static str,
     name: &'a str,
 ) -> Result<(), TopologyError> {

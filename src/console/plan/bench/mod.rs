@@ -9,7 +9,6 @@ use crate::console::format::{comma, ibytes};
 use crate::console::plan::Invocation;
 use crate::kernel::{Span, Time};
 use crate::nats::time::go_duration;
-use crate::sorted;
 
 use super::publish::numbered;
 use super::{Done, Run, Stop};
@@ -67,7 +66,7 @@ impl Bench {
         facts.push(("msgs", comma(messages.into())));
         facts.push(("msg-size", ibytes(size)));
         facts.push(("clients", "1".to_owned()));
-        sorted::sort(&mut facts);
+        facts.sort();
         let facts: Vec<String> =
             facts.into_iter().map(|(name, value)| format!("{name}={value}")).collect();
         run.log(run.at(), format!("Starting {label} benchmark [{}]", facts.join(", ")));

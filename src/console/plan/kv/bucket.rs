@@ -7,7 +7,6 @@ use crate::console::plan::Invocation;
 use crate::console::table::Table;
 use crate::nats::api::{Compression, SourceInfo, Storage, StreamConfig, StreamInfo};
 use crate::nats::time::go_duration;
-use crate::sorted;
 
 use super::super::show::{ago, date, nanos, replicas, storage};
 use super::super::stream_list::all;
@@ -202,7 +201,7 @@ pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> Done {
         return Ok(());
     }
     if line.on("names") {
-        sorted::sort_by(&mut buckets, |a, b| a.config.name < b.config.name);
+        buckets.sort_by(|a, b| a.config.name.cmp(&b.config.name));
         run.say_all(buckets.iter().map(|info| bucket_of(&info.config.name).to_owned()));
         return Ok(());
     }

@@ -11,7 +11,6 @@ use crate::console::plan::subscribe::{end, shown};
 use crate::console::plan::{Done, Run};
 use crate::console::table::Table;
 use crate::nats::api::Stamp;
-use crate::sorted;
 
 use super::bucket::tell;
 use super::{done, failed, op, show, tried};
@@ -72,11 +71,11 @@ fn buckets(run: &mut Run<'_>, line: &Invocation) -> Done {
     }
     let bucket = |name: &str| name::bucket_of(name).unwrap_or_default().to_owned();
     if line.on("names") {
-        sorted::sort_by(&mut found, |a, b| a.config.name < b.config.name);
+        found.sort_by(|a, b| a.config.name.cmp(&b.config.name));
         run.say_all(found.iter().map(|info| bucket(&info.config.name)));
         return Ok(());
     }
-    sorted::sort_by_key(&mut found, |info| info.state.bytes);
+    found.sort_by_key(|info| info.state.bytes);
     let headers = ["Bucket", "Description", "Created", "Size", "Last Update"];
     let mut table = Table::new("Object Store Buckets", &headers);
     for info in found {
