@@ -32,29 +32,29 @@ fn wait(history: &mut History, span: Span) {
 fn story() -> History {
     let world = World::new(scenes::one_order()).unwrap();
     let mut history = History::new(world, 250);
-    history.act(publish("first", 5));
+    history.apply_input(publish("first", 5));
     wait(&mut history, Span::secs(1));
     let leader = history.cursor().stream(0, "ORDERS").unwrap().leader().unwrap();
     let leader = history.cursor().name(leader).to_owned();
-    history.act(CRASH.at(leader.clone()));
-    history.act(publish("leaderless", 2));
+    history.apply_input(CRASH.at(leader.clone()));
+    history.apply_input(publish("leaderless", 2));
     wait(&mut history, Span::secs(12));
-    history.act(publish("second", 3));
-    history.act(Input::Restart { process: leader });
+    history.apply_input(publish("second", 3));
+    history.apply_input(Input::Restart { process: leader });
     wait(&mut history, Span::secs(3));
     let leader = history.cursor().stream(0, "ORDERS").unwrap().leader().unwrap();
     let leader = history.cursor().name(leader).to_owned();
     let others = ["us-east/n1", "us-east/n2", "us-east/n3"].into_iter().filter(|n| *n != leader);
     for other in others.clone() {
-        history.act(CUT.between(leader.clone(), other));
+        history.apply_input(CUT.between(leader.clone(), other));
     }
-    history.act(publish("cut off", 2));
+    history.apply_input(publish("cut off", 2));
     wait(&mut history, Span::secs(20));
     for other in others {
-        history.act(Input::Heal { a: leader.clone(), b: other.to_owned() });
+        history.apply_input(Input::Heal { a: leader.clone(), b: other.to_owned() });
     }
     wait(&mut history, Span::secs(3));
-    history.act(publish("third", 4));
+    history.apply_input(publish("third", 4));
     wait(&mut history, Span::secs(15));
     history
 }

@@ -49,7 +49,7 @@ pub(crate) fn history() -> History {
     let mut history = History::new(world(&["n1", "n2", "n3"], 3), KEYFRAME_INTERVAL);
     while history.cursor().sim().trace().len() < EVENTS {
         let call = Call::JsPublish { message: draft(), count: 1_000, retries: 0 };
-        history.act(Input::Call { client: "app".to_owned(), call });
+        history.apply_input(Input::Call { client: "app".to_owned(), call });
         while history.cursor().open_ops() > 0 && history.forward() {}
     }
     history

@@ -2,7 +2,7 @@
 //!
 //! A *position* counts steps and inputs from the beginning. A [`Branch`] is one course of events:
 //! its inputs, keyframes along the way, and the furthest state reached. Going somewhere clones the
-//! nearest keyframe at or before it and steps forward from there. Acting before the end of a branch
+//! nearest keyframe at or before it and steps forward from there. An input before the end of a branch
 //! makes a new one; the old stays.
 
 use std::fmt::Debug;
@@ -195,7 +195,7 @@ impl<M: Machine> History<M> {
 
     /// Applies an input at this moment. Before the end of the branch this makes a new branch, which becomes
     /// the current one; the old one is kept.
-    pub fn act(&mut self, input: M::Input) -> BranchId {
+    pub fn apply_input(&mut self, input: M::Input) -> BranchId {
         if !self.at_head() {
             self.fork();
         }

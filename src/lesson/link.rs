@@ -309,12 +309,12 @@ mod tests {
                 ..Draft::default()
             };
             let call = Call::JsPublish { message, count: 1, retries: 2 };
-            history.act(Input::Call { client: "checkout".to_owned(), call });
+            history.apply_input(Input::Call { client: "checkout".to_owned(), call });
             for _ in 0..40 {
                 history.forward();
             }
             let process = "us-east/n2".to_owned();
-            history.act(match n % 2 {
+            history.apply_input(match n % 2 {
                 0 => CRASH.at(process),
                 _ => Input::Restart { process },
             });

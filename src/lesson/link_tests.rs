@@ -10,7 +10,7 @@ pub(super) fn open(link: &Link) -> World {
     for logged in link.inputs() {
         while history.cursor().position() < logged.position && history.forward() {}
         history.idle_until(logged.at);
-        history.act(logged.input);
+        history.apply_input(logged.input);
     }
     while history.cursor().position() < link.position && history.forward() {}
     history.cursor().clone()

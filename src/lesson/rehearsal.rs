@@ -59,7 +59,7 @@ impl Rehearsal {
         let goes_on = match wanted {
             Move::Give(inputs) => {
                 for input in inputs {
-                    self.history.act(input);
+                    self.history.apply_input(input);
                 }
                 true
             }

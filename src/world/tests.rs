@@ -105,7 +105,7 @@ fn going_back_and_forth_is_the_same_as_going_straight() {
     let start = history.end_position();
     let mut digests = vec![(start, history.cursor().digest())];
     for n in 0..4 {
-        history.act(publish(&n.to_string()));
+        history.apply_input(publish(&n.to_string()));
         for _ in 0..60 {
             assert!(history.forward());
             digests.push((history.cursor().position(), history.cursor().digest()));
@@ -155,7 +155,7 @@ fn who_was_asked_to_stop_while_frozen_runs_when_all_is_healed() {
 fn an_input_that_changes_nothing_is_given_once() {
     let mut history = History::new(World::new(scenes::one_order()).unwrap(), 1_000);
     let before = history.cursor().position();
-    history.act(Input::HealAll);
+    history.apply_input(Input::HealAll);
     assert_eq!(history.cursor().position(), before + 1);
     history.seek(before);
     assert!(history.forward() && history.forward());

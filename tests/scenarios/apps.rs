@@ -151,7 +151,7 @@ fn knobs_turned_while_it_runs_give_the_same_world_every_time() {
         ];
         for (client, knob, value) in turns {
             let (client, knob, value) = (client.to_owned(), knob.to_owned(), value.to_owned());
-            history.act(Input::SetKnob { client, knob, value });
+            history.apply_input(Input::SetKnob { client, knob, value });
             history.run_until(history.cursor().now() + Span::secs(2));
         }
         history

@@ -45,9 +45,9 @@ fn two_clusters_are_the_same_world_every_time_and_from_every_moment_on() {
     };
     wait(&mut history, Span::secs(2));
     let (a, b) = ("us-east".to_owned(), "eu-west".to_owned());
-    history.act(CUT.between(a.clone(), b.clone()));
+    history.apply_input(CUT.between(a.clone(), b.clone()));
     wait(&mut history, Span::secs(2));
-    history.act(Input::Heal { a, b });
+    history.apply_input(Input::Heal { a, b });
     wait(&mut history, Span::secs(4));
     let (end, digest) = (history.cursor().position(), history.cursor().digest());
     for position in [end / 2, 3, end - 1, end] {

@@ -23,7 +23,7 @@ impl Table {
         for _ in 0..10_000 {
             match self.play.poll(self.history.cursor()) {
                 Move::Give(inputs) => inputs.into_iter().for_each(|input| {
-                    self.history.act(input);
+                    self.history.apply_input(input);
                 }),
                 Move::Wait(Waiting::Engine) => assert!(self.history.forward()),
                 Move::Wait(waiting) => return waiting,
@@ -73,7 +73,7 @@ fn a_lesson_waits_for_the_reader_the_engine_and_the_learner() {
     assert_eq!(table.run(), Waiting::Goal(0));
     assert!(table.play.next(table.history.cursor()).is_none(), "the goal is not reached");
     assert!(table.play.lets_act(table.history.cursor().position(), false));
-    table.history.act(publish("by hand"));
+    table.history.apply_input(publish("by hand"));
     while table.messages() < 3 && table.history.forward() {}
     assert_eq!(table.run(), Waiting::End);
     assert_eq!(table.play.failures().count(), 0);
@@ -122,7 +122,7 @@ fn a_goal_can_be_reached_in_another_way() {
     table.to(&mark);
     assert!(!table.play.lets_act(mark.position, false), "what was seen to be done is done");
     assert!(table.play.lets_act(mark.position, true));
-    let branch = table.history.act(publish("otherwise"));
+    let branch = table.history.apply_input(publish("otherwise"));
     assert_ne!(branch, first);
     table.play.forget_after(mark.position);
     assert_eq!(table.run(), Waiting::Goal(0));

@@ -100,7 +100,7 @@ impl Playback {
             }
             let Some(logged) = next else { return true };
             self.timeline.history.idle_until(logged.at);
-            self.timeline.history.act(logged.input.clone());
+            self.timeline.history.apply_input(logged.input.clone());
             self.timeline.record();
             replay.given += 1;
         }

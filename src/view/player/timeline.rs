@@ -114,7 +114,7 @@ impl Timeline {
     /// Gives the world an input, now. In the past that starts a new branch.
     pub(super) fn act(&mut self, input: Input) {
         let (before, position) = (self.history.current(), self.world().position());
-        self.history.act(input);
+        self.history.apply_input(input);
         self.copy_strand(before, position);
     }
 
