@@ -1,7 +1,7 @@
 //! Windtunnel: a whole multi-cluster NATS JetStream, simulated deterministically.
 //!
 //! The modules are the layers of the code, lowest first. A module uses the layers below its own,
-//! never one above it (`tests/tidy.rs` holds this):
+//! never one above it (`tests/tidy` holds this):
 //!
 //! 1. [`kernel`]: virtual time, the event queue, randomness, links, crashes, the trace. Knows no NATS.
 //! 2. [`nats`]: plain values: subjects, headers, the wire codec, transforms, config and API types.
@@ -14,10 +14,14 @@
 //! 9. [`lesson`]: lessons (parse, play, check) and share links.
 //! 10. [`view`]: the pure presentation model of the page.
 //! 11. `app`: the Leptos page (only with the feature `page`).
+//!
+//! Beside them, `conformance` replays recordings of the real nats-server against a [`world`].
 
 #[cfg(feature = "page")]
 pub mod app;
 pub mod client;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod conformance;
 pub mod console;
 pub mod jetstream;
 pub mod kernel;

@@ -11,13 +11,10 @@
     reason = "what goes wrong here is to stop the test; how many cases wait is worth a line"
 )]
 
-mod conformance_support;
-
 use std::fs;
 use std::path::PathBuf;
 
-use conformance_support::case::Case;
-use conformance_support::runner::replay;
+use windtunnel::conformance::{Case, replay};
 
 /// The cases that need missing features.
 const NOT_YET: &[&str] = &["supercluster-mirror"];

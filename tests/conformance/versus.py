@@ -145,7 +145,7 @@ class Versus:
 def main():
     ap = argparse.ArgumentParser(description=__doc__)
     ap.add_argument("--nats-server", default="nats-server")
-    ap.add_argument("--replay", required=True, help="the program of examples/replay.rs")
+    ap.add_argument("--replay", required=True, help="the program of src/bin/replay.rs")
     ap.add_argument("--seeds", type=int, default=20)
     ap.add_argument("--first", type=int, default=0, help="the first seed")
     ap.add_argument("--minutes", type=float, default=60, help="no history is begun later")

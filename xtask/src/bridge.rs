@@ -15,10 +15,11 @@ pub(crate) fn build(place: &Place) -> Result<PathBuf, Failure> {
 /// Builds an example with the engine as the native tests (`test`) or the benches (`bench`) have compiled it.
 /// Returns its path.
 pub(crate) fn build_example(place: &Place, name: &str, profile: &str) -> Result<PathBuf, Failure> {
-    let what = ["build", "--profile", profile, "--no-default-features", "--example", name];
+    let what =
+        ["build", "--profile", profile, "--no-default-features", "--features=cli", "--bin", name];
     Call::cargo(place).args(what).run()?;
     let folder = if profile == "bench" { "release" } else { "debug" };
-    Ok(place.file("target").join(folder).join("examples").join(file_name(name)))
+    Ok(place.file("target").join(folder).join(file_name(name)))
 }
 
 /// Plays the recorded cases over the bridge: all except those that need missing features, which are on the

@@ -50,7 +50,7 @@ pub(crate) fn samples(place: &Place) -> Result<(), Failure> {
     let folder = place.file("target/samples");
     Call::cargo(place)
         .args(["run", "--quiet", "--profile", "test", "--no-default-features"])
-        .args(["--example", "lesson", "--", "programs"])
+        .args(["--features=cli", "--bin", "lesson", "--", "programs"])
         .arg(&folder)
         .args(lessons)
         .arg(place.file("tests/clients/samples.md"))

@@ -69,7 +69,9 @@ fn perform(task: Task) -> Result<(), Failure> {
         Task::Fuzz { target, seed, minutes } => {
             // Only the bridge reads a configuration.
             let (place_of, test) = match target.as_str() {
-                "config" => (["--example", "bridge"], "bridge::options::tests::config".to_string()),
+                "config" => {
+                    (["--features=cli", "--bin=bridge"], "options::tests::config".to_string())
+                }
                 other => (["--test", "scenarios"], format!("fuzz::{other}")),
             };
             Call::cargo(&place)
@@ -84,7 +86,7 @@ fn perform(task: Task) -> Result<(), Failure> {
         Task::Bench { rest } => bench::run(&place, &rest),
         Task::LessonCheck { files } => Call::cargo(&place)
             .args(["run", "--quiet", "--profile", "test", "--no-default-features"])
-            .args(["--example", "lesson", "--", "check"])
+            .args(["--features=cli", "--bin", "lesson", "--", "check"])
             .args(files)
             .run(),
         Task::Size => size::report(&place.dist()),

@@ -247,7 +247,7 @@ pub(crate) fn perform(place: &Place, name: &str) -> Result<(), Failure> {
 fn native(place: &Place) -> Result<(), Failure> {
     let test = || Call::cargo(place).args(["test", "--no-default-features"]);
     test().args(["--profile", "dev", "--lib"]).run()?;
-    test().args(["--test", "*", "--examples"]).run()?;
+    test().args(["--test", "*", "--features=cli", "--bins"]).run()?;
     test().arg("--doc").run()
 }
 

@@ -3,12 +3,12 @@
 mod look;
 mod samples;
 mod talk;
-mod target;
 
 use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use fuzzer::Target;
 use miniz_oxide::deflate::compress_to_vec;
 use windtunnel::console::{Session, State};
 use windtunnel::jetstream::backup::Backup;
@@ -22,7 +22,6 @@ use windtunnel::world::{Topology, World, scenes};
 
 use look::look;
 use talk::{Talk, pass};
-use target::Target;
 
 /// The highest number of steps that a lesson or a link is played.
 const FAR: u64 = 4_000;

@@ -1,13 +1,13 @@
 //! Runs the steps of a case. A case's client speaks the wire protocol, byte for byte, through a connection
-//! from outside ([`windtunnel::world::Role::Wire`]).
+//! from outside ([`crate::world::Role::Wire`]).
 
+use crate::kernel::{LinkSpec, ProcState, Span};
+use crate::nats::json::FromJson;
+use crate::nats::protocol::{ClientOp, ConnectOptions};
+use crate::nats::{Headers, Message};
+use crate::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, STOP};
+use crate::world::{ClientSpec, Cluster, ClusterLink, Input, Topology, World};
 use serde_json::{Value, json};
-use windtunnel::kernel::{LinkSpec, ProcState, Span};
-use windtunnel::nats::json::FromJson;
-use windtunnel::nats::protocol::{ClientOp, ConnectOptions};
-use windtunnel::nats::{Headers, Message};
-use windtunnel::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, STOP};
-use windtunnel::world::{ClientSpec, Cluster, ClusterLink, Input, Topology, World};
 
 use super::case::{Case, CaseCluster, CaseLink, CaseTopology};
 use super::matching::{Found, any_order, compare, compare_message};
@@ -26,7 +26,7 @@ struct Run {
 type Outcome = Result<Found, String>;
 
 /// Replays a case. The error contains the step and the differences.
-pub(crate) fn replay(case: &Case) -> Result<(), String> {
+pub fn replay(case: &Case) -> Result<(), String> {
     let world = World::new(topology(&case.topology)?).map_err(|error| error.to_string())?;
     let mut run = Run {
         talk: Talk::with(world),

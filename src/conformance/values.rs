@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use crate::nats::time::{ZERO_TIME, parse_rfc3339};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde::Deserialize;
 use serde::de::{MapAccess, Visitor};
 use serde_json::{Map, Value};
-use windtunnel::nats::time::{ZERO_TIME, parse_rfc3339};
 
 /// Captured values by name.
 pub(crate) type Env = BTreeMap<String, Value>;
@@ -88,10 +88,10 @@ pub(crate) fn time_add(sum: &[Value], env: &Env) -> Option<i128> {
 }
 
 fn format_time(nanos: i128) -> String {
-    let since = u64::try_from(nanos - i128::from(windtunnel::kernel::Time::UNIX_NS));
+    let since = u64::try_from(nanos - i128::from(crate::kernel::Time::UNIX_NS));
     since.map_or_else(
         |_| ZERO_TIME.to_owned(),
-        |ns| windtunnel::nats::time::rfc3339(windtunnel::kernel::Time(ns)),
+        |ns| crate::nats::time::rfc3339(crate::kernel::Time(ns)),
     )
 }
 

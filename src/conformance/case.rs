@@ -8,7 +8,7 @@ use super::values::Pairs;
 
 /// A case.
 #[derive(Debug, Clone)]
-pub(crate) struct Case {
+pub struct Case {
     pub(super) topology: CaseTopology,
     pub(super) steps: Vec<Step>,
 }
@@ -22,7 +22,7 @@ pub(super) struct Step {
 
 impl Case {
     /// Reads a case.
-    pub(crate) fn parse(text: &str) -> Result<Self, serde_json::Error> {
+    pub fn parse(text: &str) -> Result<Self, serde_json::Error> {
         #[derive(Deserialize)]
         struct Whole<'a> {
             topology: CaseTopology,
@@ -45,7 +45,7 @@ impl Case {
 
     /// Returns copies of this case with one expectation altered in each: one copy for each expectation with a
     /// number or a text, but at most `limit`, the last expectations first.
-    pub(crate) fn altered(&self, limit: usize) -> Vec<Self> {
+    pub fn altered(&self, limit: usize) -> Vec<Self> {
         let alter = |n: usize| {
             let mut case = self.clone();
             let step = &mut case.steps[n].value;

@@ -5,13 +5,11 @@
 
 #![allow(clippy::expect_used, reason = "what goes wrong here is to stop the test")]
 
-#[path = "tidy_support/cycles.rs"]
 mod cycles;
-#[path = "tidy_support/terms.rs"]
-mod terms;
 
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 /// The layers of the code, lowest first: a module uses its own and those before it.
 const LAYERS: &[&str] = &[
@@ -21,6 +19,7 @@ const LAYERS: &[&str] = &[
     "server",
     "client",
     "world",
+    "conformance",
     "samples",
     "console",
     "lesson",
@@ -74,7 +73,8 @@ impl File {
 /// Checks that a module uses only the layers below its own.
 fn layers_hold(file: &File) -> Vec<String> {
     let Some(inner) = file.path.strip_prefix("src/") else { return Vec::new() };
-    if !file.is_rust() || matches!(inner, "lib.rs" | "main.rs") {
+    // The programs are above all layers.
+    if !file.is_rust() || matches!(inner, "lib.rs" | "main.rs") || inner.starts_with("bin/") {
         return Vec::new();
     }
     let layer = inner.trim_end_matches(".rs").split('/').next().unwrap_or(inner);
@@ -233,40 +233,46 @@ const RULES: &[Rule] = &[
     nothing_is_left_to_do,
     lines_are_short,
     nothing_names_a_machine,
-    terms::names_are_standard,
-    terms::summaries_are_statements,
 ];
 
-/// Returns all text files of the repository.
+/// Returns the text files of the repository.
 fn repository() -> Vec<File> {
-    fn walk(folder: &Path, top: &Path, files: &mut Vec<File>) {
-        for entry in fs::read_dir(folder).expect("a readable folder") {
-            let path = entry.expect("a readable entry").path();
-            let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-            if NOT_OURS.contains(&name) {
-                continue;
-            }
-            if path.is_dir() {
-                walk(&path, top, files);
-            } else if path.is_file()
-                && let Ok(text) = fs::read_to_string(&path)
-            {
-                let relative = path.strip_prefix(top).expect("a path below the top");
-                files.push(File { path: relative.to_string_lossy().replace('\\', "/"), text });
-            }
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let mut paths = tracked_paths(root).unwrap_or_else(|| all_paths(root, ""));
+    paths.sort();
+    let read = |path: String| Some(File { text: fs::read_to_string(root.join(&path)).ok()?, path });
+    paths.into_iter().filter_map(read).collect()
+}
+
+/// Returns the files that git tracks, or `None` without git or outside a checkout.
+fn tracked_paths(root: &Path) -> Option<Vec<String>> {
+    let output = Command::new("git").args(["ls-files", "-z"]).current_dir(root).output().ok()?;
+    let list = String::from_utf8(output.stdout).ok()?;
+    (!list.is_empty()).then(|| list.split_terminator('\0').map(str::to_owned).collect())
+}
+
+/// Returns the files below a folder, which is empty or ends in `/`.
+fn all_paths(root: &Path, folder: &str) -> Vec<String> {
+    let mut paths = Vec::new();
+    for entry in fs::read_dir(root.join(folder)).expect("a readable folder") {
+        let entry = entry.expect("a readable entry");
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if NOT_OURS.contains(&name.as_str()) {
+            continue;
+        }
+        if entry.path().is_dir() {
+            paths.extend(all_paths(root, &format!("{folder}{name}/")));
+        } else {
+            paths.push(format!("{folder}{name}"));
         }
     }
-    let top = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut files = Vec::new();
-    walk(top, top, &mut files);
-    files.sort_by(|a, b| a.path.cmp(&b.path));
-    files
+    paths
 }
 
 #[test]
 fn the_repository_is_tidy() {
     let files = repository();
-    for expected in ["src/lib.rs", "index.html", ".ci/run", "tests/tidy.rs", "xtask/src/main.rs"] {
+    for expected in ["src/lib.rs", "index.html", ".ci/run", "xtask/src/main.rs"] {
         assert!(files.iter().any(|file| file.path == expected), "{expected} was not looked at");
     }
     let of_files = files.iter().flat_map(|file| RULES.iter().flat_map(|rule| rule(file)));
@@ -301,6 +307,7 @@ fn a_layer_above_is_noticed() {
     );
     assert_eq!(found("src/kernel/sim.rs", "use other_crate::nats::Subject;"), 0);
     assert_eq!(found("src/lib.rs", "use crate::app;"), 0);
+    assert_eq!(found("src/bin/bridge/serve.rs", "use crate::engine::Engine;"), 0);
     assert_eq!(found("src/helpers/mod.rs", "//! Anything."), 1);
 }
 

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use crate::kernel::{ProcState, Span};
+use crate::nats::Message;
+use crate::nats::codec::{write_client_op, write_server_op};
+use crate::nats::json::to_value;
+use crate::nats::protocol::{ClientOp, ServerOp};
+use crate::world::{Input, World};
 use serde_json::Value;
-use windtunnel::kernel::{ProcState, Span};
-use windtunnel::nats::Message;
-use windtunnel::nats::codec::{write_client_op, write_server_op};
-use windtunnel::nats::json::to_value;
-use windtunnel::nats::protocol::{ClientOp, ServerOp};
-use windtunnel::world::{Input, World};
 
 /// A subscription of a case, and its messages with the order of their arrival.
 pub(super) struct Sub {

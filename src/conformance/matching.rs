@@ -1,11 +1,11 @@
 //! The matching rules (`tests/conformance/FORMAT.md`): exact in both directions on every level, except for
 //! matchers.
 
+use crate::nats::Message;
+use crate::nats::time::{ZERO_TIME, parse_rfc3339};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Map, Value, json};
-use windtunnel::nats::Message;
-use windtunnel::nats::time::{ZERO_TIME, parse_rfc3339};
 
 use super::values::{Env, payload_bytes, scrub, subst, subst_text, time_add};
 

@@ -18,9 +18,9 @@ use windtunnel::kernel::ProcState;
 use windtunnel::world::Input;
 use windtunnel::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, STOP};
 
+use super::console_client;
 use super::engine::Site;
 use super::serve::Bridge;
-use super::typist;
 
 /// The faults with names of their own.
 const KINDS: [&str; 6] =
@@ -134,7 +134,7 @@ pub(crate) fn serve(bridge: &Rc<Bridge>, topology: &Path) -> io::Result<()> {
                     Ok(Order::Line(line)) => {
                         console_fault(&bridge, &line).await.map(|()| String::new())
                     }
-                    Ok(Order::Type(line)) => typist::types(&bridge, &line).await,
+                    Ok(Order::Type(line)) => console_client::types(&bridge, &line).await,
                     Err(why) => Err(why.to_string()),
                 };
                 let answer = match answer {

@@ -5,7 +5,6 @@
 //! The test command tries a few hundred inputs of each target, always the same. `cargo xtask fuzz TARGET`
 //! runs for any time, from any seed.
 #![allow(clippy::disallowed_types, reason = "an input that does not end is noticed in real time")]
-#![allow(clippy::panic, reason = "what goes wrong here is to stop the test")]
 
 mod change;
 
@@ -25,14 +24,14 @@ const PATIENCE: Duration = Duration::from_secs(60);
 const TRIES: u32 = 1_500;
 
 /// A target of fuzzing.
-pub(crate) struct Target<'a> {
-    pub(crate) name: &'static str,
+pub struct Target<'a> {
+    pub name: &'static str,
     /// The recorded samples.
-    pub(crate) samples: Vec<Vec<u8>>,
+    pub samples: Vec<Vec<u8>>,
     /// The number of inputs that the test command tries.
-    pub(crate) cases: u32,
+    pub cases: u32,
     /// Takes an input, and panics if that fails. Returns whether at least a part of it was valid.
-    pub(crate) run: &'a dyn Fn(&[u8]) -> bool,
+    pub run: &'a dyn Fn(&[u8]) -> bool,
 }
 
 /// The input that is being tried, and its start.
@@ -40,7 +39,7 @@ type Trial = Arc<Mutex<Option<(Instant, Vec<u8>)>>>;
 
 impl Target<'_> {
     /// Tries the inputs that failed before, and then new ones.
-    pub(crate) fn fuzz(mut self) {
+    pub fn fuzz(mut self) {
         let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse().ok());
         // If two samples fail in the same way, the shorter one should be found.
         self.samples.sort_by(|a, b| (a.len(), a).cmp(&(b.len(), b)));
@@ -80,7 +79,7 @@ impl Target<'_> {
     }
 
     /// Tries the inputs of a seed. Fails with an input that panics, as short as possible.
-    pub(crate) fn tries(&self, seed: u64) -> Result<(), Vec<u8>> {
+    pub fn tries(&self, seed: u64) -> Result<(), Vec<u8>> {
         let mut key = [0; 32];
         key[..8].copy_from_slice(&seed.to_le_bytes());
         let config = Config {
@@ -176,14 +175,15 @@ fn found(name: &str) -> Vec<(PathBuf, Vec<u8>)> {
     files.into_iter().filter_map(read).collect()
 }
 
+/// Returns the folder of inputs that once failed. Cargo runs tests in the root of their package.
 fn folder() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/scenarios/fuzz/found")
+    PathBuf::from("tests/scenarios/fuzz/found")
 }
 
 /// Writes an input to `target/fuzz` while it is tried: if it ends the whole process, for example by endless
 /// recursion, it is found there.
 fn leave(name: &str, input: &[u8]) {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("target/fuzz");
+    let folder = PathBuf::from("target/fuzz");
     let left = fs::create_dir_all(&folder).and_then(|()| fs::write(folder.join(name), input));
     if let Err(why) = left {
         eprintln!("{} cannot be written: {why}", folder.display());

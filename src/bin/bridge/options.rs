@@ -255,10 +255,10 @@ const MAX_PAYLOAD: u64 = 64 * 1024 * 1024;
 mod tests {
     use std::fs;
 
+    use fuzzer::Target;
     use windtunnel::world::{Topology, World};
 
     use super::super::conf::tests::read_text;
-    use super::super::fuzz_target::Target;
     use super::*;
 
     fn jetstream(inner: &str) -> JetStreamSettings {

@@ -1,22 +1,37 @@
-//! The bridge's parts, and how they are put together.
+//! A bridge from real NATS clients to a simulated cluster: TCP ports that speak the NATS protocol, with
+//! a Windtunnel world behind them that runs in real time.
+//!
+//! It starts as nats-server does, with the same flags, configuration syntax and log lines:
+//!
+//! ```sh
+//! cargo run --no-default-features --features cli --bin bridge -- -p 4222 -js -m 8222
+//! ```
+//!
+//! or with a topology of several servers, one port each, whose servers can be stopped and whose links
+//! can be cut while it runs, and in which simulated applications can type command lines:
+//!
+//! ```sh
+//! bridge --topology FILE                       # prints READY
+//! bridge fault FILE KIND SERVER FROM TO STREAM # KIND: stop_server, start_server, cut_link, restore_link …
+//! bridge type FILE 'app> nats kv ls'           # a simulated application types it; prints what it prints
+//! ```
+//!
+//! Everything lives in memory. It is for learning and testing, not for keeping data.
 #![allow(clippy::print_stdout, reason = "this is a program; what it says goes to standard output")]
 
 mod clock;
 mod conf;
 mod connz;
+mod console_client;
 mod control;
 mod engine;
 mod flags;
-#[cfg(test)]
-#[path = "../../tests/scenarios/fuzz/target/mod.rs"]
-mod fuzz_target;
 mod log;
 mod monitor;
 mod options;
 mod serve;
 mod start;
 mod topology;
-mod typist;
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -26,7 +41,7 @@ use options::Options;
 use windtunnel::nats::api::SERVER_VERSION;
 
 /// Reads the command line and does what it says.
-pub(crate) fn main() -> ExitCode {
+fn main() -> ExitCode {
     let words: Vec<String> = std::env::args().skip(1).collect();
     match perform(&words) {
         Ok(()) => ExitCode::SUCCESS,
