@@ -391,15 +391,6 @@ mod tests {
         assert!(matches!(link.world(), Err(LinkError::Topology(_))));
     }
 
-    /// Links of earlier versions of this code: each must open, or report its version as unknown.
-    #[test]
-    fn every_link_that_was_ever_given_away_still_opens() {
-        for text in include_str!("link_corpus.txt").lines().filter(|line| !line.starts_with('#')) {
-            let link = Link::decode(text).unwrap();
-            assert!(open(&link).position() >= link.position.min(100), "{text}");
-        }
-    }
-
     proptest! {
         #[test]
         fn no_text_is_too_much(text in ".{0,300}", body in "[A-Za-z0-9_-]{0,300}") {

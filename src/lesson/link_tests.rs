@@ -1,8 +1,12 @@
-//! Links of earlier versions of this code, one for every kind of fault: each still shows the same.
+//! Links of earlier versions of this code, with every kind of input: each still shows the same.
 
-use super::link::Link;
+use super::link::{Link, SceneRef};
+use crate::client::behaviour::Source;
+use crate::client::object::Content;
+use crate::client::{Answer, Behaviour, Call, kv, object};
 use crate::console::Session;
-use crate::world::{History, World};
+use crate::world::faults::FAULTS;
+use crate::world::{History, Input, World};
 
 /// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
 pub(super) fn open(link: &Link) -> World {
@@ -37,21 +41,96 @@ fn shown(world: &World) -> String {
     text
 }
 
-/// The file contains each link with its visible state.
+/// Returns the text of each link in the corpus, with its visible state.
+fn corpus() -> impl Iterator<Item = (&'static str, String)> {
+    include_str!("link_corpus.txt").split("\n\n").flat_map(|entry| {
+        let state = entry.lines().filter(|line| line.starts_with(' '));
+        let state: String = state.map(|line| format!("{line}\n")).collect();
+        let links = entry.lines().filter(|line| line.starts_with(char::is_numeric));
+        links.map(move |text| (text, state.clone()))
+    })
+}
+
 #[test]
-fn a_link_with_any_fault_shows_what_it_showed_when_it_was_made() {
-    let mut links = 0;
-    for part in include_str!("link_faults.txt").split("\n\n") {
-        let mut lines = part.lines();
-        let text = lines.next().unwrap();
-        let was: String = lines.map(|line| format!("{line}\n")).collect();
-        let link = Link::decode(text).unwrap();
+fn an_old_link_shows_what_it_showed_when_it_was_made() {
+    for (text, state) in corpus() {
+        let link = Link::decode(text).expect(text);
         let world = open(&link);
-        assert_eq!(shown(&world), was, "{part}");
-        assert!(link.is_reproduced_by(&world), "{part}");
-        let again = Link::decode(&link.encode()).unwrap();
-        assert_eq!(again, link, "its inputs are written as they are read");
-        links += 1;
+        assert_eq!(shown(&world), state, "{text}");
+        assert!(link.is_reproduced_by(&world), "another digest: {text}");
+        assert_eq!(Link::decode(&link.encode()), Ok(link), "it is written as it is read");
     }
-    assert_eq!(links, 34);
+}
+
+/// Asserts that each pattern matches one of the values. Does not compile unless the patterns are exhaustive,
+/// so a new variant needs a new link in the corpus.
+macro_rules! assert_covered {
+    ($values:expr => $($pattern:pat_param)|+) => {
+        let values: Vec<_> = $values.collect();
+        for $($pattern)|+ in values.iter().copied() {}
+        $(assert!(
+            values.iter().any(|value| matches!(value, $pattern)),
+            "no link has {}", stringify!($pattern)
+        );)+
+    };
+}
+
+/// Returns an iterator over one part of those values that match a pattern.
+macro_rules! select {
+    ($values:expr, $pattern:pat => $part:expr) => {
+        $values.iter().filter_map(|value| if let $pattern = value { Some($part) } else { None })
+    };
+}
+
+#[test]
+fn the_old_links_have_every_kind_of_input() {
+    let links: Vec<Link> = corpus().map(|(text, _)| Link::decode(text).unwrap()).collect();
+    assert_covered!(links.iter().map(|link| &link.scene) => SceneRef::Named(_) | SceneRef::Own(_));
+    assert!(links.iter().any(|link| link.lesson.is_some()));
+
+    let inputs: Vec<_> = links.iter().flat_map(Link::inputs).map(|logged| logged.input).collect();
+    assert_covered!(inputs.iter() =>
+        Input::Call { .. } | Input::AddClient(_) | Input::RemoveClient { .. } | Input::Fault(_)
+        | Input::SetBehaviour { .. } | Input::SetKnob { .. } | Input::Bytes { .. } | Input::HealAll
+        | Input::Read { .. } | Input::Restart { .. } | Input::Resume { .. } | Input::Heal { .. }
+        | Input::Link { .. });
+    for kind in FAULTS {
+        let mut faults = select!(inputs, Input::Fault(fault) => fault);
+        assert!(faults.any(|fault| fault.kind == kind), "no link has {kind:?}");
+    }
+
+    let calls: Vec<_> = select!(inputs, Input::Call { call, .. } => call).collect();
+    assert_covered!(calls.iter() =>
+        Call::Publish { .. } | Call::JsPublish { .. } | Call::JsPublishAll { .. } | Call::Flush
+        | Call::Request { .. } | Call::Api { .. } | Call::Subscribe { .. } | Call::Reply { .. }
+        | Call::Next { .. } | Call::Consume { .. } | Call::Ordered { .. } | Call::Backup { .. }
+        | Call::Restore { .. } | Call::Kv(_) | Call::Object(_) | Call::Upload(_)
+        | Call::Answer { .. } | Call::Cancel { .. });
+    assert_covered!(select!(calls, Call::Answer { answer, .. } => answer) =>
+        Answer::Ack | Answer::Nak { .. } | Answer::Term { .. } | Answer::InProgress);
+    {
+        use kv::Act::*;
+        assert_covered!(select!(calls, Call::Kv(op) => op.act) =>
+            Add | Edit | Remove | Status | Buckets | Put | Get | Create | Update | Delete | Purge
+            | PurgeDeletes | Keys | Entries | History | Watch);
+    }
+    {
+        use object::Act::*;
+        assert_covered!(select!(calls, Call::Object(op) => op.act) =>
+            Add | Remove | Status | Seal | Put | Get | Info | List | Watch | Delete | Update | Link);
+    }
+    assert_covered!(select!(calls, Call::Object(op) => &op.content).flatten() =>
+        Content::Text(_) | Content::Generated { .. } | Content::File(_));
+
+    let apps: Vec<_> =
+        select!(inputs, Input::SetBehaviour { behaviour, .. } => behaviour).collect();
+    assert_covered!(select!(apps, Behaviour::Subscriber(app) => &app.source) =>
+        Source::Core { .. } | Source::Ordered { .. } | Source::Ephemeral { .. });
+    for kind in Behaviour::KINDS {
+        let app = apps.iter().find(|app| app.kind() == kind).expect(kind);
+        for wanted in app.knobs() {
+            let mut knobs = select!(inputs, Input::SetKnob { knob, .. } => knob);
+            assert!(knobs.any(|knob| knob == wanted.name), "no link sets {}", wanted.name);
+        }
+    }
 }

@@ -110,7 +110,7 @@ pub(super) fn links() -> Vec<Vec<u8>> {
     };
     let given = include_str!("../../../src/lesson/link_corpus.txt");
     let mut samples: Vec<Vec<u8>> =
-        given.lines().filter(|line| !line.starts_with('#')).map(unpacked).collect();
+        given.lines().filter(|line| line.starts_with(char::is_numeric)).map(unpacked).collect();
     for topology in [scenes::one_order(), scenes::two_regions(), scenes::whole_picture()] {
         let scene = SceneRef::Own(Box::new(topology.clone()));
         let mut world = World::new(topology).unwrap();
