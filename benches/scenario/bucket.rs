@@ -1,6 +1,6 @@
 //! Scenarios with key-value buckets: puts and gets one after the other, and a bucket with many watchers.
 
-use windtunnel::client::kv::{Act, Bucket, Op};
+use windtunnel::client::kv::{Bucket, Op, OpKind};
 use windtunnel::client::{Call, Outcome};
 use windtunnel::kernel::Span;
 use windtunnel::world::World;
@@ -24,7 +24,7 @@ fn kv(op: Op) -> Call {
 pub(crate) fn bucket(servers: &[&str], replicas: u32) -> World {
     let mut world = world(servers, 1);
     let config = Some(Box::new(Bucket { replicas, direct: true, ..Bucket::default() }));
-    run(&mut world, kv(Op { config, ..Op::new(Act::Add, "config") }));
+    run(&mut world, kv(Op { config, ..Op::new(OpKind::Add, "config") }));
     world
 }
 
@@ -32,8 +32,8 @@ pub(crate) fn bucket(servers: &[&str], replicas: u32) -> World {
 pub(crate) fn put_get(mut world: World) -> World {
     for n in 0..KEYS {
         let key = format!("key.{n}");
-        run(&mut world, kv(Op::key(Act::Put, "config", &key).value("localhost")));
-        run(&mut world, kv(Op::key(Act::Get, "config", &key)));
+        run(&mut world, kv(Op::key(OpKind::Put, "config", &key).value("localhost")));
+        run(&mut world, kv(Op::key(OpKind::Get, "config", &key)));
     }
     let app = world.process("app").and_then(|app| world.client(app)).expect("the client");
     let last = app.ops().rfind(|(_, op)| matches!(*op.call, Call::Kv(_)));
@@ -46,7 +46,7 @@ pub(crate) fn put_get(mut world: World) -> World {
 pub(crate) fn watched(servers: &[&str], replicas: u32) -> World {
     let mut world = bucket(servers, replicas);
     for _ in 0..WATCHES {
-        give(&mut world, kv(Op::new(Act::Watch, "config")));
+        give(&mut world, kv(Op::new(OpKind::Watch, "config")));
     }
     world.run_until(world.now() + Span::secs(1));
     world
@@ -55,7 +55,7 @@ pub(crate) fn watched(servers: &[&str], replicas: u32) -> World {
 /// Puts values until all watchers have them.
 pub(crate) fn watch(mut world: World) -> World {
     for n in 0..CHANGES {
-        run(&mut world, kv(Op::key(Act::Put, "config", "key").value(&n.to_string())));
+        run(&mut world, kv(Op::key(OpKind::Put, "config", "key").value(&n.to_string())));
     }
     world.run_until(world.now() + Span::millis(200));
     let app = world.process("app").and_then(|app| world.client(app)).expect("the client");

@@ -1,6 +1,6 @@
 //! Scenarios with object stores: one large object put, and got with its digest checked.
 
-use windtunnel::client::object::{Act, BucketConfig, Content, Done, Op};
+use windtunnel::client::object::{BucketConfig, Content, ObjectResult, Op, OpKind};
 use windtunnel::client::{Call, Outcome};
 use windtunnel::world::World;
 
@@ -18,7 +18,7 @@ fn object(op: Op) -> Call {
 pub(crate) fn store(servers: &[&str], replicas: u32) -> (World, Content) {
     let mut world = world(servers, 1);
     let config = BucketConfig { replicas: Some(replicas), ..BucketConfig::default() };
-    run(&mut world, object(Op { config: Some(config.into()), ..Op::new(Act::Add, "files") }));
+    run(&mut world, object(Op { config: Some(config.into()), ..Op::new(OpKind::Add, "files") }));
     let made_up = Content::Generated { size: BYTES, seed: 1 }.piece(0, BYTES);
     (world, Content::file("blob.bin", made_up))
 }
@@ -26,14 +26,14 @@ pub(crate) fn store(servers: &[&str], replicas: u32) -> (World, Content) {
 /// Puts the object, chunk after chunk.
 pub(crate) fn put((mut world, content): (World, Content)) -> World {
     run(&mut world, object(Op::put("files", "blob.bin", content)));
-    assert!(matches!(outcome(&world), Outcome::Object(Ok(Done::Stored(_)))));
+    assert!(matches!(outcome(&world), Outcome::Object(Ok(ObjectResult::Stored(_)))));
     world
 }
 
 /// Gets the object.
 pub(crate) fn get(mut world: World) -> World {
-    run(&mut world, object(Op::object(Act::Get, "files", "blob.bin")));
-    assert!(matches!(outcome(&world), Outcome::Object(Ok(Done::Got(_)))));
+    run(&mut world, object(Op::object(OpKind::Get, "files", "blob.bin")));
+    assert!(matches!(outcome(&world), Outcome::Object(Ok(ObjectResult::Downloaded(_)))));
     world
 }
 

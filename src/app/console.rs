@@ -67,10 +67,10 @@ pub(crate) fn Console(
             }
         });
     });
-    let typist = Memo::new(move |_| {
+    let console_client = Memo::new(move |_| {
         ctx.console.track();
         ctx.frame.track();
-        ctx.typist()
+        ctx.console_client()
     });
     let submit = move || {
         let text = line.get_untracked();
@@ -169,7 +169,7 @@ pub(crate) fn Console(
             </div>
             <div class="console__row">
                 <label class="console__label" for="console-input">
-                    <span class="console__client">{reactive_view(move || format!("{}> ", typist.get()))}</span>
+                    <span class="console__client">{reactive_view(move || format!("{}> ", console_client.get()))}</span>
                     "nats"
                 </label>
                 <input

@@ -103,11 +103,11 @@ impl Ctx {
     /// Begins a lesson at the step the learner has reached, in place of the current world.
     pub(crate) fn begin_lesson(self, lesson: Arc<Lesson>) -> Result<(), TopologyError> {
         let scene = SceneRef::Own(Box::new(lesson.beginning()?));
-        let beat = match done::progress(lesson.order) {
-            Some(Progress::Step(step, of)) if of == lesson.beats.len() => step.saturating_sub(1),
+        let step = match done::progress(lesson.order) {
+            Some(Progress::Step(step, of)) if of == lesson.steps.len() => step.saturating_sub(1),
             _ => 0,
         };
-        self.show_lesson(scene, Player::for_lesson_at(lesson, beat)?);
+        self.show_lesson(scene, Player::for_lesson_at(lesson, step)?);
         Ok(())
     }
 
@@ -336,7 +336,7 @@ impl Ctx {
     pub(crate) fn offers(self, entity: &Entity) -> Vec<(String, Offer)> {
         self.engine.with_value(|engine| {
             let player = &engine.player;
-            offers::offers(player.world(), entity, player.playback.timeline.typist())
+            offers::offers(player.world(), entity, player.playback.timeline.console_client())
         })
     }
 
@@ -344,7 +344,13 @@ impl Ctx {
     pub(crate) fn form(self, offer: Offer, entity: &Entity) -> Option<Form> {
         self.engine.with_value(|engine| {
             let player = &engine.player;
-            offers::form(player.world(), offer, entity, None, player.playback.timeline.typist())
+            offers::form(
+                player.world(),
+                offer,
+                entity,
+                None,
+                player.playback.timeline.console_client(),
+            )
         })
     }
 
@@ -352,7 +358,7 @@ impl Ctx {
     pub(crate) fn copy_form(self, from: &Entity, to: &Entity) -> Option<Form> {
         self.engine.with_value(|engine| {
             let player = &engine.player;
-            offers::copy(player.world(), from, to, player.playback.timeline.typist())
+            offers::copy(player.world(), from, to, player.playback.timeline.console_client())
         })
     }
 
@@ -379,15 +385,15 @@ impl Ctx {
     }
 
     /// Returns the client whose connection the console uses by default.
-    pub(crate) fn typist(self) -> String {
-        self.engine.with_value(|engine| engine.player.playback.timeline.typist().to_owned())
+    pub(crate) fn console_client(self) -> String {
+        self.engine.with_value(|engine| engine.player.playback.timeline.console_client().to_owned())
     }
 
     /// Returns whether this is the client at whose console lines are typed.
     pub(crate) fn is_typist(self, entity: &Entity) -> bool {
         let Entity::App(process) = entity else { return false };
         self.engine.with_value(|engine| {
-            engine.player.world().name(*process) == engine.player.playback.timeline.typist()
+            engine.player.world().name(*process) == engine.player.playback.timeline.console_client()
         })
     }
 

@@ -6,7 +6,7 @@ use crate::kernel::{Digest, Fold, Span};
 use crate::nats::Message;
 use crate::nats::json::{self, tagged};
 
-use super::{Answer, ConsumerDraft, Deliver, Draft, OpId, Reading, Upload, kv, object};
+use super::{Answer, ConsumerDraft, Deliver, Draft, OpId, ReadOptions, Upload, kv, object};
 
 /// A call: one operation of a client, from the first byte it sends to its last answer.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -132,7 +132,7 @@ pub enum Call {
         /// True to use a pull consumer, as newer libraries do, instead of a push consumer.
         pull: bool,
         /// The details, if it must read exactly as one of the libraries reads a bucket.
-        how: Option<Box<Reading>>,
+        how: Option<Box<ReadOptions>>,
         /// The stream's JetStream domain, if it must be named to reach the stream.
         domain: Option<String>,
         /// The number of messages after which it ends by itself.
@@ -291,7 +291,7 @@ impl Call {
     }
 
     /// Returns the details of its reading, if it reads in order as one of the libraries does.
-    pub(super) fn reading(&self) -> Option<&Reading> {
+    pub(super) fn reading(&self) -> Option<&ReadOptions> {
         match self {
             Self::Ordered { how, .. } => how.as_deref(),
             _ => None,

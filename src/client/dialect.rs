@@ -18,7 +18,7 @@ words! { Dialect: "python" Python, "go" Go }
 
 /// The details of reading a stream in order.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Reading {
+pub struct ReadOptions {
     /// The library to behave like. nats-py creates the consumer without a name and then subscribes; Go's
     /// client subscribes first, gives a name, and deletes the consumer in the end.
     pub dialect: Dialect,
@@ -35,7 +35,7 @@ pub struct Reading {
 }
 
 as_json! {
-    strict Reading;
+    strict ReadOptions;
     dialect omitempty, headers_only omitempty, to_end omitempty, infos omitempty,
     inactive_threshold omitempty
 }

@@ -41,16 +41,16 @@ use crate::kernel::{ConnId, Digest, EventId, Fold, Host, ProcId, Span, Time};
 use crate::nats::{Message, Subject};
 use crate::server::Frame;
 
-use behaviour::Alarm;
+use behaviour::ProgramTimer;
 use programs::AppEvent;
 
 pub use crate::nats::Delivery;
 pub use ack::Answer;
-pub use behaviour::{Behaviour, Doing, Tally, Task, Turn};
+pub use behaviour::{Activity, Behaviour, Counters, KvAppEvent, Task};
 pub use call::Call;
 pub use connection::Connection;
 pub use consumer::{ConsumerDraft, Deliver};
-pub use dialect::{Dialect, Reading};
+pub use dialect::{Dialect, ReadOptions};
 pub use draft::{Draft, OpId};
 pub use note::Note;
 pub use outcome::Outcome;
@@ -93,7 +93,7 @@ pub enum Timer {
     /// Retry an operation.
     Retry(OpId, u64),
     /// A timer of the application's behaviour. The number identifies outdated timers.
-    Program(Alarm, u64),
+    Program(ProgramTimer, u64),
 }
 
 impl Fold for Timer {
@@ -296,7 +296,7 @@ impl Client {
                 Timer::Late(op, attempt) => self.timed_out(cx, op, attempt),
                 Timer::Retry(op, attempt) => self.retry(cx, op, attempt),
                 Timer::Program(alarm, n) => {
-                    self.events.push_back((cx.cause(), AppEvent::Alarm(alarm, n)));
+                    self.events.push_back((cx.cause(), AppEvent::ProgramTimer(alarm, n)));
                 }
             },
             ClientStimulus::Call(call) => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::kernel::{Digest, Fold, ProcId, Span};
 use crate::nats::Subject;
 
-use super::behaviour::{Task, Turn};
+use super::behaviour::{KvAppEvent, Task};
 use super::{Answer, Behaviour, Outcome};
 use super::{Call, OpId};
 
@@ -60,9 +60,9 @@ pub enum Note {
         op: OpId,
     },
     /// An important change for an application with a key-value bucket.
-    Turn {
+    KvAppEvent {
         /// The change.
-        turn: Turn,
+        turn: KvAppEvent,
         /// The reason or the details, in words.
         text: Arc<str>,
     },
@@ -124,7 +124,7 @@ impl Fold for Note {
                 digest.word(op.0);
                 digest.word(*after);
             }
-            Self::Turn { turn, text } => {
+            Self::KvAppEvent { turn, text } => {
                 digest.variant(turn);
                 digest.bytes(text.as_bytes());
             }

@@ -7,7 +7,7 @@ use crate::nats::Message;
 use crate::nats::protocol::ClientOp;
 
 use super::check::check;
-use super::consume::Consuming;
+use super::consume::ConsumeState;
 use super::open_op::{Next, OpenOp, Progress};
 use super::scripts::Composite;
 use super::transfer::{Backups, Transfer};
@@ -17,7 +17,7 @@ use super::{API_TIMEOUT, AppEvent, Call, Client, Context, Note, OpId, OpRecord, 
 #[derive(Debug, Clone, Default)]
 pub(super) struct States {
     /// The state of receiving from a consumer.
-    pub(super) consuming: Option<Box<Consuming>>,
+    pub(super) consuming: Option<Box<ConsumeState>>,
     /// The state of a backup or a restore.
     pub(super) transfer: Option<Box<Transfer>>,
     /// The state of a call of several steps.

@@ -37,9 +37,9 @@ pub enum Outcome {
     /// The JetStream API rejected a necessary request: its answer.
     Refused(Message),
     /// The result of an operation on a key-value bucket.
-    Kv(Result<kv::Got, KvError>),
+    Kv(Result<kv::KvResult, KvError>),
     /// The result of an operation on an object store.
-    Object(Result<object::Done, ObjectError>),
+    Object(Result<object::ObjectResult, ObjectError>),
     /// The subject has no subscribers.
     NoResponders,
     /// No answer arrived in time. The request may or may not have been carried out.

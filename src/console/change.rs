@@ -16,7 +16,7 @@ use super::plan::{Invocation, Verb};
 #[derive(Debug, Clone, PartialEq)]
 pub enum Change {
     /// An input that does not depend on the world's state.
-    Give(Input),
+    Input(Input),
     /// A fault that hits the server that leads a stream at that moment.
     Leader {
         /// The fault, without its target.
@@ -83,7 +83,7 @@ impl Change {
     /// What is missing in the line, or too much.
     pub fn read(line: &Invocation) -> Option<Result<Self, String>> {
         let word = |n: usize| line.arg(n).unwrap_or_default().to_owned();
-        Some(Ok(Self::Give(match line.verb {
+        Some(Ok(Self::Input(match line.verb {
             Verb::Fault(kind) => return Some(Self::fault(kind, line)),
             Verb::Link => return Some(Self::link(line)),
             Verb::Dark => {
@@ -109,7 +109,7 @@ impl Change {
         let mut fault = match kind.target {
             Target::Sides => {
                 let sides = words.iter().map(|side| side.split(',').map(str::to_owned).collect());
-                return Ok(Self::Give(Input::Fault(partition(&sides.collect::<Vec<_>>(), is_on))));
+                return Ok(Self::Input(Input::Fault(partition(&sides.collect::<Vec<_>>(), is_on))));
             }
             Target::Link | Target::Direction => kind.fault(words, 0),
             _ => kind.fault(words.into_iter().take(1).collect(), 0),
@@ -138,7 +138,7 @@ impl Change {
                 (_, None) => {}
             }
         }
-        Ok(Self::Give(Input::Fault(fault)))
+        Ok(Self::Input(Input::Fault(fault)))
     }
 
     fn leader(fault: Fault, path: &str, domain: Option<&str>) -> Self {
@@ -174,7 +174,7 @@ impl Change {
     /// Why it is impossible, with the names that exist.
     pub fn inputs(&self, world: &World) -> Result<Vec<Input>, String> {
         let inputs = match self {
-            Self::Give(input) => vec![input.clone()],
+            Self::Input(input) => vec![input.clone()],
             Self::Leader { fault, cluster, domain, stream } => {
                 let process = leader(world, cluster.as_deref(), domain.as_deref(), stream)?;
                 vec![Input::Fault(Fault { at: vec![process], ..fault.clone() })]

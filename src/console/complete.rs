@@ -39,7 +39,8 @@ pub fn complete(line: &str, facts: &Facts) -> Completion {
     let (start, before) = split(line);
     let word = &line[start..];
     let (_, words) = prompt(&before);
-    let mut place = Place { command: &NATS, path: vec![&NATS], args: Vec::new(), value_of: None };
+    let mut place =
+        CommandPosition { command: &NATS, path: vec![&NATS], args: Vec::new(), value_of: None };
     let mut first = true;
     for typed in words {
         if std::mem::take(&mut first) && typed == "nats" {
@@ -88,7 +89,7 @@ pub fn complete(line: &str, facts: &Facts) -> Completion {
 }
 
 /// The position in the command table at the end of a line.
-struct Place {
+struct CommandPosition {
     command: &'static Command,
     path: Vec<&'static Command>,
     /// The arguments typed so far.
@@ -96,7 +97,7 @@ struct Place {
     value_of: Option<&'static Flag>,
 }
 
-impl Place {
+impl CommandPosition {
     /// Moves past a word; false if the word is unknown, so nothing can follow it.
     fn pass(&mut self, word: &str) -> bool {
         if self.value_of.take().is_some() {
@@ -159,7 +160,7 @@ fn commands(group: &Command, word: &str) -> Vec<String> {
     group.subs.iter().flat_map(|sub| sub.aliases).filter_map(|alias| fits(alias)).collect()
 }
 
-fn flags(place: &Place, word: &str) -> Vec<String> {
+fn flags(place: &CommandPosition, word: &str) -> Vec<String> {
     let mut options = Vec::new();
     // Every command has many global flags; they are offered only once a letter is typed.
     let own = place.command.flags();
@@ -250,7 +251,13 @@ fn add<'f>(to: &mut Vec<&'f str>, names: &'f [String]) {
 
 /// Returns the values that begin with a word. `before` is put in front of each: a quote, which also ends it,
 /// or a flag.
-fn values(kind: Kind, word: &str, before: &str, place: &Place, facts: &Facts) -> Vec<String> {
+fn values(
+    kind: Kind,
+    word: &str,
+    before: &str,
+    place: &CommandPosition,
+    facts: &Facts,
+) -> Vec<String> {
     let words = known(kind, word, &place.args, facts);
     let literal = |word: &&str| kind != Kind::Subject || crate::nats::subject::is_literal(word);
     // Of several names, only the last one is completed.

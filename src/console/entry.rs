@@ -19,12 +19,12 @@ pub struct Entry {
     pub position: u64,
     /// The virtual time when it was typed.
     pub at: Time,
-    pub(super) what: What,
+    pub(super) what: EntryKind,
 }
 
 /// The kind of line, with its output or its operations.
 #[derive(Debug, Clone)]
-pub(super) enum What {
+pub(super) enum EntryKind {
     /// A line with immediate output, which never changes.
     Fixed(Output),
     /// Likewise, but it changed the world at its position.
@@ -33,7 +33,7 @@ pub(super) enum What {
     Script {
         invocation: Box<Invocation>,
         /// The operations it has issued so far.
-        ops: Vec<Issued>,
+        ops: Vec<IssuedOp>,
         /// Its final output, and the position at which it was complete.
         finished: Option<(u64, Output)>,
         /// True if it shows a click on the page. Then it sends nothing itself.
@@ -43,7 +43,7 @@ pub(super) enum What {
 
 /// An operation that a line issued.
 #[derive(Debug, Clone)]
-pub(super) struct Issued {
+pub(super) struct IssuedOp {
     /// The world's position when it was issued.
     pub(super) position: u64,
     /// The operation's ID in the client.
@@ -96,9 +96,9 @@ impl Entry {
     /// Returns whether the world has reached the line at a position.
     pub fn is_visible_at(&self, position: u64) -> bool {
         match self.what {
-            What::Fixed(_) | What::Given(_) => self.position <= position,
+            EntryKind::Fixed(_) | EntryKind::Given(_) => self.position <= position,
             // Its first input advanced the world.
-            What::Script { .. } => self.position < position,
+            EntryKind::Script { .. } => self.position < position,
         }
     }
 }

@@ -22,7 +22,6 @@ mod entry;
 mod facts;
 pub mod form;
 mod format;
-mod gather;
 mod history;
 mod line;
 mod new_app;
@@ -37,6 +36,7 @@ mod table;
 mod template;
 mod topology;
 mod usage;
+mod world_facts;
 
 #[cfg(test)]
 mod tests;
@@ -59,5 +59,5 @@ pub use session::{Session, Submission};
 pub use usage::{UsageError, help};
 
 pub(crate) use format::capitalized;
-pub(crate) use gather::{domain, facts, origin};
-pub(crate) use plan::trouble;
+pub(crate) use plan::describe_failure;
+pub(crate) use world_facts::{domain, facts, origin};

@@ -11,7 +11,7 @@ use super::plan::{Invocation, Verb};
 const COUNT: &str = "{{Count}}";
 
 /// Fills in a line. `rng` generates the unique IDs.
-pub(crate) fn settle(line: &mut Invocation, facts: &Facts, rng: &mut Rng) {
+pub(crate) fn expand_templates(line: &mut Invocation, facts: &Facts, rng: &mut Rng) {
     if line.verb == Verb::ConsumerNext {
         // The real CLI acknowledges after a random time up to --wait.
         if let Some(most) = line.span("wait").map(|most| most.as_nanos()).filter(|n| *n > 0) {
@@ -85,7 +85,7 @@ mod tests {
         };
         let facts = Facts { now: Time(1_500_000_000), streams: vec![orders], ..Facts::default() };
         let Ok(Parsed::Run(mut line)) = parse(text) else { panic!("{text}") };
-        settle(&mut line, &facts, &mut Rng::new(1));
+        expand_templates(&mut line, &facts, &mut Rng::new(1));
         line
     }
 

@@ -14,7 +14,7 @@ use super::plan::{Invocation, Verb};
 use super::table::Table;
 
 /// The result of such a line.
-pub(super) struct Done {
+pub(super) struct CommandResult {
     /// Its output.
     pub(super) lines: Vec<Line>,
     /// False if it failed.
@@ -25,7 +25,7 @@ pub(super) struct Done {
     pub(super) begins: Option<Topology>,
 }
 
-impl Done {
+impl CommandResult {
     fn fine(lines: Vec<Line>) -> Self {
         Self { lines, fine: true, inputs: Vec::new(), begins: None }
     }
@@ -35,8 +35,8 @@ impl Done {
 }
 
 /// Runs such a line; returns nothing for all other commands.
-pub(super) fn run(line: &Invocation, world: &World) -> Option<Done> {
-    let shown = |lines| Some(Done::fine(lines));
+pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
+    let shown = |lines| Some(CommandResult::fine(lines));
     match (line.verb, line.arg(0)) {
         (Verb::Topology, Some("show")) => {
             let text = json::text(world.topology());
@@ -51,35 +51,35 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<Done> {
     }
     let change = Change::read(line)?;
     Some(match change.and_then(|change| Ok((change.inputs(world)?, change))) {
-        Err(why) => Done::wrong(why),
+        Err(why) => CommandResult::wrong(why),
         Ok((inputs, change)) => {
             let lines = said(&change, &inputs);
-            Done { inputs, ..Done::fine(lines) }
+            CommandResult { inputs, ..CommandResult::fine(lines) }
         }
     })
 }
 
 /// Starts a new world with this many servers in each cluster.
-fn begin(shape: Shape, servers: Option<&str>) -> Done {
+fn begin(shape: Shape, servers: Option<&str>) -> CommandResult {
     let sizes = servers.unwrap_or_default().split(',').map(|size| size.trim().parse::<usize>());
     let Ok(sizes) = sizes.collect::<Result<Vec<_>, _>>() else {
-        return Done::wrong(
+        return CommandResult::wrong(
             "give the number of servers in each cluster, such as 'topology hub 3,1,1'",
         );
     };
     let topology = match Topology::shaped(shape, &sizes) {
         Ok(topology) => topology,
-        Err(why) => return Done::wrong(why),
+        Err(why) => return CommandResult::wrong(why),
     };
     let names: Vec<&str> = topology.clusters.iter().map(|cluster| &*cluster.name).collect();
     let lines = vec![Line::hint(format!("Starting new clusters: {}.", names.join(", ")))];
-    Done { begins: Some(topology), ..Done::fine(lines) }
+    CommandResult { begins: Some(topology), ..CommandResult::fine(lines) }
 }
 
 /// Returns the effects of a change that the line itself does not name.
 fn said(change: &Change, inputs: &[Input]) -> Vec<Line> {
     match change {
-        Change::Give(_) | Change::Link { .. } => Vec::new(),
+        Change::Input(_) | Change::Link { .. } => Vec::new(),
         Change::Dark { cluster, .. } if inputs.is_empty() => {
             vec![Line::hint(format!("All servers of {cluster} are already down."))]
         }

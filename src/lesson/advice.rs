@@ -2,10 +2,10 @@
 
 use crate::samples::{self, Language};
 
-use super::condition::{Condition, Operator, Query, Term, Test, Thing, Value};
-use super::model::{Deed, Goal, Lesson, Part};
-use super::play::{Play, Step};
-use super::prose::{self, Block, Words};
+use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
+use super::model::{Goal, Lesson, LessonAction, Part};
+use super::play::{LessonEvent, Playthrough};
+use super::prose::{self, Block, StyledText};
 
 /// The number of characters of code that fit on a line beside a lesson.
 pub const WIDTH: usize = 60;
@@ -20,12 +20,12 @@ pub fn written(lesson: &Lesson) -> Vec<Advice> {
         let why = "write takeaway: in the front matter, with what the reader has learnt in one or two lines";
         found.push((1, why.to_owned()));
     }
-    let mut known = Known::of(lesson);
+    let mut known = SeenText::of(lesson);
     let mut had_task = false;
-    for beat in &lesson.beats {
-        let mut in_this_beat = false;
-        known.read(&beat.title);
-        for item in &beat.items {
+    for step in &lesson.steps {
+        let mut in_this_step = false;
+        known.read(&step.title);
+        for item in &step.items {
             for words in texts(&item.part) {
                 found.extend(long_words(words).map(|word| (item.line, too_wide(word))));
             }
@@ -33,11 +33,11 @@ pub fn written(lesson: &Lesson) -> Vec<Advice> {
             if let Part::Goal(goal) = &item.part {
                 found.extend(goal.when.iter().filter_map(counts_in_goal));
                 found.extend(secrets(goal, &known));
-                (had_task, in_this_beat) = (true, true);
+                (had_task, in_this_step) = (true, true);
             } else if had_task {
                 let conditions = item.part.conditions().iter();
                 found.extend(
-                    conditions.filter_map(|condition| counts_after(condition, in_this_beat)),
+                    conditions.filter_map(|condition| counts_after(condition, in_this_step)),
                 );
             }
         }
@@ -46,11 +46,11 @@ pub fn written(lesson: &Lesson) -> Vec<Advice> {
 }
 
 /// Returns the warnings about the code that a lesson showed while it was played.
-pub fn shown(play: &Play) -> Vec<Advice> {
+pub fn shown(play: &Playthrough) -> Vec<Advice> {
     let mut found = Vec::new();
-    for ((beat, _), item, mark) in play.passed() {
+    for ((step, _), item, mark) in play.passed() {
         let Part::Code(all) = &item.part else { continue };
-        let began = play.log().iter().find(|mark| mark.step == Step::Entered(beat));
+        let began = play.log().iter().find(|mark| mark.event == LessonEvent::Entered(step));
         let before = began.map(|began| &began.world);
         let codes = all.iter().filter_map(|one| samples::code(one, &mark.world, before));
         let texts = codes.flat_map(|code| Language::ALL.map(|language| code.text(language)));
@@ -104,11 +104,11 @@ fn counts_in_goal(condition: &Condition) -> Option<Advice> {
 }
 
 /// Warns about a condition after a task that holds only if the learner did no more than the task says.
-fn counts_after(condition: &Condition, in_this_beat: bool) -> Option<Advice> {
+fn counts_after(condition: &Condition, in_this_step: bool) -> Option<Advice> {
     let is_fine =
         |operator, number| number == 0 || matches!(operator, Operator::More | Operator::AtLeast);
     condition.tests.iter().find(|test| {
-        let is_over = matches!(test.left, Query::Event { .. }) && !in_this_beat;
+        let is_over = matches!(test.left, Query::Event { .. }) && !in_this_step;
         !is_over && is_fixed(test, is_fine)
     })?;
     let what = "this fails if the learner did more than the task says";
@@ -116,9 +116,11 @@ fn counts_after(condition: &Condition, in_this_beat: bool) -> Option<Advice> {
 }
 
 /// Warns about names and values that a goal requires but only its hint mentions.
-fn secrets(goal: &Goal, known: &Known) -> Vec<Advice> {
-    let told =
-        Known::new(&[prose::plain(goal.hint.as_deref().unwrap_or_default()), typed(&goal.deeds)]);
+fn secrets(goal: &Goal, known: &SeenText) -> Vec<Advice> {
+    let told = SeenText::new(&[
+        prose::plain(goal.hint.as_deref().unwrap_or_default()),
+        typed(&goal.actions),
+    ]);
     let mut found = Vec::new();
     for condition in &goal.when {
         let mut names: Vec<&str> = Vec::new();
@@ -146,13 +148,15 @@ fn secrets(goal: &Goal, known: &Known) -> Vec<Advice> {
 }
 
 /// Returns the names that identify a thing, without its cluster and wildcards.
-fn named(thing: &Thing) -> Vec<&str> {
+fn named(thing: &Selector) -> Vec<&str> {
     let names: Vec<&str> = match thing {
-        Thing::Stream(_, name) | Thing::Server(_, name) | Thing::Store(_, name) => vec![name],
-        Thing::Message(_, stream, _) => vec![stream],
-        Thing::Consumer(_, stream, name) => vec![stream, name],
-        Thing::App(name) => vec![name],
-        Thing::Key(_, bucket, name) | Thing::Object(_, bucket, name) => vec![bucket, name],
+        Selector::Stream(_, name) | Selector::Server(_, name) | Selector::Store(_, name) => {
+            vec![name]
+        }
+        Selector::Message(_, stream, _) => vec![stream],
+        Selector::Consumer(_, stream, name) => vec![stream, name],
+        Selector::App(name) => vec![name],
+        Selector::Key(_, bucket, name) | Selector::Object(_, bucket, name) => vec![bucket, name],
     };
     let own = names.into_iter().filter(|name| !name.contains(['*', '>']));
     // The text names buckets and stores without the prefix of their streams.
@@ -161,11 +165,11 @@ fn named(thing: &Thing) -> Vec<&str> {
 
 /// Everything that the reader has seen so far.
 #[derive(Debug, Default)]
-struct Known {
+struct SeenText {
     text: String,
 }
 
-impl Known {
+impl SeenText {
     fn new(texts: &[String]) -> Self {
         let mut known = Self::default();
         texts.iter().for_each(|text| known.read(text));
@@ -184,8 +188,8 @@ impl Known {
 
     fn part(&mut self, part: &Part) {
         texts(part).into_iter().for_each(|words| self.read(&prose::plain(words)));
-        if let Part::Do(deeds) = part {
-            self.read(&typed(deeds));
+        if let Part::Do(actions) = part {
+            self.read(&typed(actions));
         }
     }
 
@@ -201,12 +205,12 @@ impl Known {
     }
 }
 
-fn typed(deeds: &[Deed]) -> String {
-    deeds.iter().map(|deed| format!("{:?}\n", deed.act)).collect()
+fn typed(actions: &[LessonAction]) -> String {
+    actions.iter().map(|action| format!("{:?}\n", action.kind)).collect()
 }
 
 /// Returns the text that a part shows at first; a hint is shown only on request.
-fn texts(part: &Part) -> Vec<&[Words]> {
+fn texts(part: &Part) -> Vec<&[StyledText]> {
     match part {
         Part::Prose(Block::Paragraph(words)) => vec![words],
         Part::Prose(Block::List(points)) => points.iter().map(Vec::as_slice).collect(),
@@ -220,7 +224,7 @@ fn texts(part: &Part) -> Vec<&[Words]> {
 }
 
 /// Returns the words that do not fit on a line and cannot be broken.
-fn long_words(words: &[Words]) -> impl Iterator<Item = &str> {
+fn long_words(words: &[StyledText]) -> impl Iterator<Item = &str> {
     words.iter().flat_map(|words| words.text.split_whitespace()).filter(|word| is_wide(word))
 }
 

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use crate::kernel::Span;
 use crate::world::{History, TopologyError, World};
 
+use super::autoplay::Autoplay;
 use super::model::{Goal, Lesson, Part};
-use super::play::{Mark, Move, Play, Step, Waiting};
+use super::play::{LessonEvent, LogEntry, Playthrough, PollResult, WaitReason};
 use super::prose;
-use super::rehearsal::Rehearsal;
 
 /// The maximum number of the engine's steps in a lesson; far more than any lesson needs.
 const BUDGET: u64 = 2_000_000;
@@ -19,12 +19,12 @@ const IDLE: Span = Span::secs(10);
 /// The result of playing a lesson.
 #[derive(Debug, Clone)]
 pub struct Report {
-    /// The heading of each beat that was entered, and the virtual time it took.
-    pub beats: Vec<(String, Span)>,
+    /// The heading of each step that was entered, and the virtual time it took.
+    pub steps: Vec<(String, Span)>,
     /// The result of every check, answer, goal and wait that was reached, and all other errors, by line.
     pub outcomes: Vec<Outcome>,
     /// The number of steps the engine took.
-    pub steps: u64,
+    pub engine_steps: u64,
     /// The digest of the world at the end.
     pub digest: u64,
 }
@@ -55,11 +55,11 @@ impl Report {
 
 /// A lesson that was played, with its history.
 #[derive(Debug, Clone)]
-pub struct Played {
+pub struct CheckedLesson {
     /// The result.
     pub report: Report,
     /// The lesson at its end.
-    pub play: Play,
+    pub play: Playthrough,
     /// Its history.
     pub history: History,
     /// The digest of the world at each mark of the log.
@@ -70,7 +70,7 @@ pub struct Played {
 ///
 /// # Errors
 /// Why its world is invalid.
-pub fn play(lesson: &Arc<Lesson>) -> Result<Played, TopologyError> {
+pub fn play(lesson: &Arc<Lesson>) -> Result<CheckedLesson, TopologyError> {
     play_with(lesson, |_, _| {})
 }
 
@@ -80,16 +80,16 @@ pub fn play(lesson: &Arc<Lesson>) -> Result<Played, TopologyError> {
 /// Why its world is invalid.
 pub fn play_with(
     lesson: &Arc<Lesson>,
-    mut at: impl FnMut(&World, &Mark),
-) -> Result<Played, TopologyError> {
-    let mut rehearsal = Rehearsal::new(lesson)?;
+    mut at: impl FnMut(&World, &LogEntry),
+) -> Result<CheckedLesson, TopologyError> {
+    let mut autoplay = Autoplay::new(lesson)?;
     let mut digests = Vec::new();
     let mut failures = Vec::new();
     let mut waited = BTreeSet::new();
-    let begin = rehearsal.history().cursor().position();
+    let begin = autoplay.history().cursor().position();
     loop {
-        let next = rehearsal.poll();
-        let (play, world) = (rehearsal.play(), rehearsal.history().cursor());
+        let next = autoplay.poll();
+        let (play, world) = (autoplay.play(), autoplay.history().cursor());
         for mark in &play.log()[digests.len()..] {
             at(world, mark);
         }
@@ -98,9 +98,9 @@ pub fn play_with(
             failures.push((line(play), "the lesson takes too many steps".to_owned()));
             break;
         }
-        if let Move::Wait(Waiting::Goal(item)) = next {
-            waited.insert((play.beat(), item));
-            if let Some(Part::Goal(goal)) = rehearsal.part(item)
+        if let PollResult::Wait(WaitReason::Goal(item)) = next {
+            waited.insert((play.step(), item));
+            if let Some(Part::Goal(goal)) = autoplay.part(item)
                 && !play.is_doing()
                 && comes_by_itself(play, world, goal)
             {
@@ -108,20 +108,20 @@ pub fn play_with(
                 failures.push((line(play), what));
             }
         }
-        let ends = matches!(next, Move::Wait(Waiting::End | Waiting::Stuck));
-        if !rehearsal.answer(next) {
+        let ends = matches!(next, PollResult::Wait(WaitReason::End | WaitReason::Stuck));
+        if !autoplay.answer(next) {
             if !ends {
                 let what = "nothing happens any more".to_owned();
-                failures.push((line(rehearsal.play()), what));
+                failures.push((line(autoplay.play()), what));
             }
             break;
         }
     }
-    let (play, history) = (rehearsal.play().clone(), rehearsal.history().clone());
+    let (play, history) = (autoplay.play().clone(), autoplay.history().clone());
     failures.extend(play.failures().map(|(line, what)| (line, what.to_owned())));
     failures.extend(unexpected(&play));
     failures.extend(won_for_nothing(&play, &waited));
-    if play.waiting() != Some(Waiting::End) && failures.is_empty() {
+    if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
         failures.push((line(&play), "the lesson does not come to its end".to_owned()));
     }
     let mut outcomes: Vec<Outcome> =
@@ -131,28 +131,30 @@ pub fn play_with(
     outcomes.sort();
     outcomes.dedup();
     let report = Report {
-        beats: times(&play, &history),
+        steps: times(&play, &history),
         outcomes,
-        steps: history.cursor().position() - begin,
+        engine_steps: history.cursor().position() - begin,
         digest: history.cursor().digest(),
     };
-    Ok(Played { report, play, history, digests })
+    Ok(CheckedLesson { report, play, history, digests })
 }
 
 /// Returns the line of the item that the lesson waits for.
-fn line(play: &Play) -> u32 {
-    let beat = play.lesson().beats.get(play.beat());
+fn line(play: &Playthrough) -> u32 {
+    let step = play.lesson().steps.get(play.step());
     let item = play.items().last().map_or(0, |(item, _)| *item);
-    beat.map_or(1, |beat| beat.items.get(item).map_or(beat.line, |item| item.line))
+    step.map_or(1, |step| step.items.get(item).map_or(step.line, |item| item.line))
 }
 
 /// Returns whether a goal is reached without any action.
-fn comes_by_itself(play: &Play, world: &World, goal: &Goal) -> bool {
+fn comes_by_itself(play: &Playthrough, world: &World, goal: &Goal) -> bool {
     let (mut play, mut world) = (play.clone(), world.clone());
     let marks = play.log().len();
     let end = world.now() + IDLE;
     loop {
-        if !matches!(play.poll(&world), Move::Wait(Waiting::Goal(_))) || play.log().len() > marks {
+        if !matches!(play.poll(&world), PollResult::Wait(WaitReason::Goal(_)))
+            || play.log().len() > marks
+        {
             return true;
         }
         if world.next_at().is_none_or(|next| next > end) || !world.step() {
@@ -162,7 +164,7 @@ fn comes_by_itself(play: &Play, world: &World, goal: &Goal) -> bool {
 }
 
 /// Returns the goals that were reached before the lesson waited for them.
-fn won_for_nothing(play: &Play, waited: &BTreeSet<(usize, usize)>) -> Vec<(u32, String)> {
+fn won_for_nothing(play: &Playthrough, waited: &BTreeSet<(usize, usize)>) -> Vec<(u32, String)> {
     let goals = play.passed().filter(|(_, item, _)| matches!(item.part, Part::Goal(_)));
     let early = goals.filter(|(place, ..)| !waited.contains(place));
     early
@@ -171,11 +173,11 @@ fn won_for_nothing(play: &Play, waited: &BTreeSet<(usize, usize)>) -> Vec<(u32, 
 }
 
 /// Returns the predictions that the engine answered differently than the author expects.
-fn unexpected(play: &Play) -> Vec<(u32, String)> {
+fn unexpected(play: &Playthrough) -> Vec<(u32, String)> {
     let mut found = Vec::new();
-    for (beat, mark) in play.log_by_beat() {
-        let Step::Answered(item, value) = &mark.step else { continue };
-        let item = play.lesson().item((beat, *item));
+    for (step, mark) in play.log_by_step() {
+        let LessonEvent::Answered(item, value) = &mark.event else { continue };
+        let item = play.lesson().item((step, *item));
         let Some((line, Part::Ask(ask))) = item.map(|item| (item.line, &item.part)) else {
             continue;
         };
@@ -189,25 +191,25 @@ fn unexpected(play: &Play) -> Vec<(u32, String)> {
     found
 }
 
-fn times(play: &Play, history: &History) -> Vec<(String, Span)> {
+fn times(play: &Playthrough, history: &History) -> Vec<(String, Span)> {
     let entered: Vec<(usize, crate::kernel::Time)> = play
         .log()
         .iter()
-        .filter_map(|mark| match mark.step {
-            Step::Entered(beat) => Some((beat, mark.at)),
+        .filter_map(|mark| match mark.event {
+            LessonEvent::Entered(step) => Some((step, mark.at)),
             _ => None,
         })
         .collect();
     let ends = entered.iter().skip(1).map(|(_, at)| *at).chain([history.cursor().now()]);
-    let titled = entered.iter().zip(ends).map(|((beat, at), end)| {
-        let title = play.lesson().beats.get(*beat).map_or("", |beat| &beat.title);
+    let titled = entered.iter().zip(ends).map(|((step, at), end)| {
+        let title = play.lesson().steps.get(*step).map_or("", |step| &step.title);
         (title.to_owned(), end.since(*at))
     });
     titled.collect()
 }
 
 /// Returns the lesson's statements that were reached.
-fn said(play: &Play) -> Vec<Outcome> {
+fn said(play: &Playthrough) -> Vec<Outcome> {
     let mut found = Vec::new();
     let mut say = |line, what: String| found.push(Outcome { line, fine: true, what });
     for (_, item, _) in play.passed() {

@@ -13,10 +13,10 @@ pub struct LessonError {
 }
 
 /// An error before its file is known: the line, and what is wrong.
-pub(super) type Wrong = (u32, String);
+pub(super) type LineError = (u32, String);
 
 /// The result of parsing a part of a lesson.
-pub(super) type Read<T> = Result<T, Wrong>;
+pub(super) type ParseResult<T> = Result<T, LineError>;
 
 /// Returns the error for an unknown word, with the known ones.
 pub(super) fn unknown<'a>(

@@ -46,7 +46,7 @@ pub struct Link {
 pub struct LessonPlace {
     /// The lesson's file.
     pub file: String,
-    /// The number of marks of its log that the reader has passed (see [`super::Play::log`]).
+    /// The number of marks of its log that the reader has passed (see [`super::Playthrough::log`]).
     pub marks: usize,
     /// The position at which the session left the lesson, if it did.
     pub left: Option<u64>,

@@ -2,9 +2,9 @@
 //! becomes a sequence of inputs, narration that waits for the engine, and questions that the engine answers.
 //!
 //! * [`Lesson::parse`]: from the file to data ([`model`], [`prose`], [`condition`]).
-//! * [`Play`]: a lesson being played. Like a console session, it sends nothing by itself: the caller asks it
+//! * [`Playthrough`]: a lesson being played. Like a console session, it sends nothing by itself: the caller asks it
 //!   for inputs after every step, so that page and tests play alike.
-//! * [`Rehearsal`]: a lesson that plays itself.
+//! * [`Autoplay`]: a lesson that plays itself.
 //! * [`check`]: plays a lesson without a page and reports what differs from the author's text;
 //!   [`advice`]: warnings for authors.
 //! * [`index`]: the list of published lessons.
@@ -14,8 +14,9 @@
 //! `docs/lessons.md` is the guide for authors.
 
 pub mod advice;
-mod agree;
+mod autoplay;
 pub mod check;
+mod compare;
 pub mod condition;
 mod error;
 pub mod index;
@@ -26,14 +27,15 @@ pub mod model;
 mod parse;
 mod play;
 pub mod prose;
-mod rehearsal;
 #[cfg(test)]
 pub(crate) mod sample;
 pub mod show;
 mod start;
 
-pub use agree::first_difference;
+pub use autoplay::Autoplay;
+pub use compare::first_difference;
 pub use error::LessonError;
-pub use model::{Beat, Item, Lesson, Part};
-pub use play::{Asked, Mark, Move, Play, Standing, Step, Waiting};
-pub use rehearsal::Rehearsal;
+pub use model::{Item, Lesson, Part, Step};
+pub use play::{
+    ItemState, LessonEvent, LogEntry, Playthrough, PollResult, PredictionState, WaitReason,
+};

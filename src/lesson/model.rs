@@ -8,7 +8,7 @@ use crate::samples::Snippet;
 use crate::world::{Input, Topology};
 
 use super::condition::{Condition, Query, Value};
-use super::prose::{Block, Words};
+use super::prose::{Block, StyledText};
 
 /// The default time for which a lesson waits for the engine.
 pub const PATIENCE: Span = Span::secs(60);
@@ -31,14 +31,14 @@ pub struct Lesson {
     /// The world it begins in, before `setup`.
     pub topology: Topology,
     /// Console lines that run before the lesson is shown.
-    pub setup: Vec<Deed>,
-    /// Its beats, in order; at least one.
-    pub beats: Vec<Beat>,
+    pub setup: Vec<LessonAction>,
+    /// Its steps, in order; at least one.
+    pub steps: Vec<Step>,
 }
 
 /// A step of a lesson, from one heading to the next.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Beat {
+pub struct Step {
     /// Its heading.
     pub title: String,
     /// The line of its heading.
@@ -49,7 +49,7 @@ pub struct Beat {
     pub show: Show,
 }
 
-/// A part of a beat.
+/// A part of a step.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Item {
     /// The line where it begins.
@@ -64,13 +64,13 @@ pub enum Part {
     /// Something to read. It appears once everything before it has happened.
     Prose(Block),
     /// Actions, one after the other.
-    Do(Vec<Deed>),
+    Do(Vec<LessonAction>),
     /// Conditions for which the lesson waits before it continues.
     Until(Until),
     /// Conditions that must hold here.
     Check(Vec<Condition>),
     /// A prediction.
-    Ask(Ask),
+    Ask(Prediction),
     /// A task for the learner.
     Goal(Goal),
     /// Calls to show as code.
@@ -88,21 +88,21 @@ pub struct Until {
 
 /// A prediction: asked first, answered by the engine later.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Ask {
+pub struct Prediction {
     /// The question.
-    pub question: Vec<Words>,
+    pub question: Vec<StyledText>,
     /// The choices, at least two.
     pub choices: Vec<Choice>,
     /// The index of the choice that the author expects to be right.
     pub expected: usize,
-    /// The query that gives the answer, once the rest of the beat has happened.
+    /// The query that gives the answer, once the rest of the step has happened.
     pub answer: Query,
 }
 
 impl Lesson {
-    /// Returns an item by its beat and its place there.
-    pub fn item(&self, (beat, item): (usize, usize)) -> Option<&Item> {
-        self.beats.get(beat)?.items.get(item)
+    /// Returns an item by its step and its place there.
+    pub fn item(&self, (step, item): (usize, usize)) -> Option<&Item> {
+        self.steps.get(step)?.items.get(item)
     }
 }
 
@@ -112,42 +112,42 @@ pub struct Choice {
     /// The engine's answer for which it is right.
     pub value: Value,
     /// Its text.
-    pub label: Vec<Words>,
+    pub label: Vec<StyledText>,
 }
 
 /// A task for the learner; it is ticked off when its conditions hold.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Goal {
     /// The task's text.
-    pub task: Vec<Words>,
+    pub task: Vec<StyledText>,
     /// The conditions of the task; all must hold.
     pub when: Vec<Condition>,
     /// A hint, shown on request.
-    pub hint: Option<Vec<Words>>,
+    pub hint: Option<Vec<StyledText>>,
     /// The actions that do the task for the learner.
-    pub deeds: Vec<Deed>,
+    pub actions: Vec<LessonAction>,
     /// The maximum time for these actions to succeed.
     pub within: Span,
 }
 
 /// An action on the world.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Deed {
+pub struct LessonAction {
     /// The line of the file.
     pub line: u32,
     /// The action.
-    pub act: Act,
+    pub kind: ActionKind,
 }
 
 /// The kind of an action.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Act {
+pub enum ActionKind {
     /// A line to type at the console.
     Type(String),
     /// An input for the world.
-    Give(Input),
+    Input(Input),
     /// New values for knobs of an app.
-    Turn {
+    SetKnobs {
         /// The app's name.
         app: String,
         /// The knobs, as names and values.

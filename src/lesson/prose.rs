@@ -5,20 +5,20 @@
 //! `stream:us-east/ORDERS` and the like stands for that thing of the world, which is highlighted when the
 //! pointer is over the words; so does code that is the name of a thing.
 
-use super::error::{Read, unknown};
+use super::error::{ParseResult, unknown};
 
 /// A block of prose.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Block {
     /// A paragraph.
-    Paragraph(Vec<Words>),
+    Paragraph(Vec<StyledText>),
     /// A list of points.
-    List(Vec<Vec<Words>>),
+    List(Vec<Vec<StyledText>>),
 }
 
 /// Words of one style.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Words {
+pub struct StyledText {
     /// The words.
     pub text: String,
     /// True for strong text.
@@ -35,14 +35,14 @@ pub struct Words {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Target {
     /// A thing of the world: its kind and its name.
-    Thing(Thing, String),
+    Entity(EntityKind, String),
     /// Another web page.
     Page(String),
 }
 
 /// A kind of thing that words can stand for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Thing {
+pub enum EntityKind {
     /// `cluster:NAME`
     Cluster,
     /// `server:CLUSTER/NAME`
@@ -57,7 +57,7 @@ pub enum Thing {
     Leader,
 }
 
-impl Thing {
+impl EntityKind {
     const ALL: [(&'static str, Self, usize); 6] = [
         ("cluster", Self::Cluster, 0),
         ("server", Self::Server, 1),
@@ -69,7 +69,7 @@ impl Thing {
 }
 
 /// Parses the words of one paragraph or list item; `line` is for error messages.
-pub(super) fn words(text: &str, line: u32) -> Read<Vec<Words>> {
+pub(super) fn words(text: &str, line: u32) -> ParseResult<Vec<StyledText>> {
     let mut all = Vec::new();
     let mut rest = text;
     while let Some((before, label, target, after)) = next_link(rest) {
@@ -82,16 +82,16 @@ pub(super) fn words(text: &str, line: u32) -> Read<Vec<Words>> {
 }
 
 /// Returns the words without their styles.
-pub fn plain(words: &[Words]) -> String {
+pub fn plain(words: &[StyledText]) -> String {
     words.iter().map(|words| words.text.as_str()).collect()
 }
 
-fn push(all: &mut Vec<Words>, markdown: &str, target: Option<Target>) {
+fn push(all: &mut Vec<StyledText>, markdown: &str, target: Option<Target>) {
     for compound in minimad::parse_inline(markdown).compounds {
         if compound.src.is_empty() {
             continue;
         }
-        all.push(Words {
+        all.push(StyledText {
             text: compound.src.to_owned(),
             strong: compound.bold,
             emphasis: compound.italic,
@@ -132,15 +132,15 @@ fn read_target(target: &str) -> Result<Target, String> {
     if matches!(kind, "https" | "http") {
         return Ok(Target::Page(target.to_owned()));
     }
-    let known = Thing::ALL.iter().find(|(word, ..)| *word == kind);
+    let known = EntityKind::ALL.iter().find(|(word, ..)| *word == kind);
     let Some((_, thing, slashes)) = known else {
-        return Err(unknown("kind of link", kind, Thing::ALL.iter().map(|(word, ..)| *word)));
+        return Err(unknown("kind of link", kind, EntityKind::ALL.iter().map(|(word, ..)| *word)));
     };
     if name.is_empty() || name.matches('/').count() != *slashes {
         let parts = ["NAME", "CLUSTER/NAME", "CLUSTER/STREAM/SEQUENCE"][*slashes];
         return Err(format!("write {kind}:{parts}, not {target:?}"));
     }
-    Ok(Target::Thing(*thing, name.to_owned()))
+    Ok(Target::Entity(*thing, name.to_owned()))
 }
 
 #[cfg(test)]
@@ -182,7 +182,10 @@ mod tests {
         let found = words("Watch [the queue](stream:us-east/TASKS), not `[x](y)`.", 7);
         let found = found.unwrap_or_default();
         assert_eq!(found[1].text, "the queue");
-        assert_eq!(found[1].target, Some(Target::Thing(Thing::Stream, "us-east/TASKS".to_owned())));
+        assert_eq!(
+            found[1].target,
+            Some(Target::Entity(EntityKind::Stream, "us-east/TASKS".to_owned()))
+        );
         assert_eq!(found[3].text, "[x](y)");
         assert!(found[3].code && found[3].target.is_none());
         let page = words("See [the docs](https://docs.nats.io/x).", 1).unwrap_or_default();

@@ -6,9 +6,9 @@ use crate::console::{self, Parsed};
 use crate::world::{ClientSpec, Input};
 
 use super::condition::{Condition, Query};
-use super::model::{Act, Beat, Deed, Goal, Lesson, Panel, Part};
+use super::model::{ActionKind, Goal, Lesson, LessonAction, Panel, Part, Step};
 
-impl Beat {
+impl Step {
     /// Returns the events the step is about: those of its `show` block, then those that its conditions
     /// and questions ask for, in order. [`Query::matches`] finds them in the trace.
     pub fn about(&self) -> Vec<&Query> {
@@ -43,20 +43,22 @@ impl Part {
 
 impl Lesson {
     /// Returns the panels that a step asks for in its `show` block.
-    pub fn shows(&self, beat: usize) -> &[Panel] {
-        self.beats.get(beat).map_or(&[], |beat| &beat.show.panels)
+    pub fn shows(&self, step: usize) -> &[Panel] {
+        self.steps.get(step).map_or(&[], |step| &step.show.panels)
     }
 
     /// Returns the panels a step needs: those of its `show` block, and those in which its tasks are done.
-    pub fn panels(&self, beat: usize) -> Vec<Panel> {
-        let Some(beat) = self.beats.get(beat) else { return Vec::new() };
-        let mut panels = beat.show.panels.clone();
-        for item in &beat.items {
+    pub fn panels(&self, step: usize) -> Vec<Panel> {
+        let Some(step) = self.steps.get(step) else { return Vec::new() };
+        let mut panels = step.show.panels.clone();
+        for item in &step.items {
             let Part::Goal(goal) = &item.part else { continue };
-            if goal.is_looking() || goal.deeds.iter().any(|d| matches!(d.act, Act::Turn { .. })) {
+            if goal.is_looking()
+                || goal.actions.iter().any(|d| matches!(d.kind, ActionKind::SetKnobs { .. }))
+            {
                 panels.push(Panel::Inspector);
             }
-            if goal.deeds.iter().any(|deed| self.is_typed(goal, deed)) {
+            if goal.actions.iter().any(|action| self.is_typed(goal, action)) {
                 panels.push(Panel::Console);
             }
         }
@@ -66,8 +68,8 @@ impl Lesson {
     }
 
     /// Returns whether the learner must type what this action does for them.
-    fn is_typed(&self, goal: &Goal, deed: &Deed) -> bool {
-        let Act::Type(line) = &deed.act else { return false };
+    fn is_typed(&self, goal: &Goal, action: &LessonAction) -> bool {
+        let ActionKind::Type(line) = &action.kind else { return false };
         let Ok(Parsed::Run(typed)) = console::parse(line.trim_end_matches(" &")) else {
             return false;
         };
@@ -75,7 +77,7 @@ impl Lesson {
             // A publisher's button does the same.
             Verb::Publish => !typed.client.is_some_and(|name| self.has_button(&name)),
             // It only gives the servers time.
-            Verb::StreamInfo if goal.deeds.len() > 1 => false,
+            Verb::StreamInfo if goal.actions.len() > 1 => false,
             Verb::StreamInfo | Verb::StreamGet | Verb::ConsumerInfo | Verb::KvGet => {
                 !goal.is_looking()
             }
@@ -85,15 +87,14 @@ impl Lesson {
 
     fn has_button(&self, app: &str) -> bool {
         let is = |spec: &ClientSpec| spec.name == app && spec.publishes.is_some();
-        let deeds =
-            self.beats.iter().flat_map(|beat| &beat.items).filter_map(|item| {
-                if let Part::Do(deeds) = &item.part { Some(deeds) } else { None }
-            });
-        let added = |deed: &Deed| match &deed.act {
-            Act::Give(Input::AddClient(spec)) => is(spec),
+        let actions = self.steps.iter().flat_map(|step| &step.items).filter_map(|item| {
+            if let Part::Do(actions) = &item.part { Some(actions) } else { None }
+        });
+        let added = |action: &LessonAction| match &action.kind {
+            ActionKind::Input(Input::AddClient(spec)) => is(spec),
             _ => false,
         };
-        self.topology.clients.iter().any(is) || deeds.flatten().any(added)
+        self.topology.clients.iter().any(is) || actions.flatten().any(added)
     }
 }
 
@@ -122,11 +123,11 @@ mod tests {
                     stream us-east/ORDERS messages == 2\nevent crashed == 0\n```\n\nAfter.";
         let text = LESSON.replace("After.", show);
         let lesson = Lesson::parse("a.md", &text).unwrap_or_else(|why| panic!("{why}"));
-        let about = lesson.beats[0].about();
+        let about = lesson.steps[0].about();
         let about: Vec<String> = about.into_iter().map(ToString::to_string).collect();
         assert_eq!(about, ["event crashed", "event stored ORDERS"]);
         assert_eq!(lesson.panels(0), [Panel::Diagram]);
-        assert!(lesson.beats[1].about().is_empty());
+        assert!(lesson.steps[1].about().is_empty());
     }
 
     #[test]
@@ -136,7 +137,7 @@ mod tests {
         let played = crate::lesson::check::play(&std::sync::Arc::new(lesson));
         let played = played.unwrap_or_else(|why| panic!("{why}"));
         let (world, lesson) = (played.history.cursor(), played.play.lesson());
-        let about = lesson.beats[0].about();
+        let about = lesson.steps[0].about();
         let events = world.sim().trace().since(crate::kernel::EventId(0));
         let found = events.filter(|event| about.iter().any(|query| query.matches(world, event)));
         assert_eq!(found.count(), 9, "three messages on three servers");

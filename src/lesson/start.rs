@@ -4,7 +4,7 @@ use crate::console::Session;
 use crate::kernel::Span;
 use crate::world::{Input, Setup, Topology, TopologyError, World};
 
-use super::model::{Act, Lesson};
+use super::model::{ActionKind, Lesson};
 
 /// The maximum time for one line of the setup.
 const LIMIT: Span = Span::secs(20);
@@ -22,8 +22,8 @@ impl Lesson {
         let mut topology = self.topology.clone();
         let mut world = World::new(self.topology.clone())?;
         let mut session = Session::new("cli");
-        for deed in &self.setup {
-            let Act::Type(line) = &deed.act else { continue };
+        for action in &self.setup {
+            let ActionKind::Type(line) = &action.kind else { continue };
             let Ok(submission) = session.submit(line, &world) else { continue };
             let mut inputs = submission.inputs;
             let end = world.now() + LIMIT;

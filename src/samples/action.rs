@@ -69,8 +69,8 @@ fn last(client: &Client, own: bool) -> Option<Last> {
         }
         // `nats kv revert` gets the old value, writes it again, and shows the history.
         let acts = calls.clone().take(2).map(|(_, op)| act_of(&op.call));
-        if act_of(&op.call) == Some(kv::Act::History)
-            && acts.eq([Some(kv::Act::Update), Some(kv::Act::Get)])
+        if act_of(&op.call) == Some(kv::OpKind::History)
+            && acts.eq([Some(kv::OpKind::Update), Some(kv::OpKind::Get)])
         {
             continue;
         }
@@ -83,7 +83,7 @@ fn last(client: &Client, own: bool) -> Option<Last> {
 }
 
 /// Returns the operation on a key-value bucket, if the call is one.
-fn act_of(call: &Made) -> Option<kv::Act> {
+fn act_of(call: &Made) -> Option<kv::OpKind> {
     match call {
         Made::Kv(op) => Some(op.act),
         _ => None,
@@ -96,8 +96,10 @@ fn is_read(call: &Made) -> bool {
         Made::Api { subject, .. } => {
             ["INFO", "LIST", "NAMES"].iter().any(|word| subject.contains(word))
         }
-        Made::Kv(op) => matches!(op.act, kv::Act::Status | kv::Act::Buckets | kv::Act::Entries),
-        Made::Object(op) => op.act == object::Act::Status,
+        Made::Kv(op) => {
+            matches!(op.act, kv::OpKind::Status | kv::OpKind::Buckets | kv::OpKind::Entries)
+        }
+        Made::Object(op) => op.act == object::OpKind::Status,
         Made::Ordered { .. } | Made::Cancel { .. } => true,
         _ => false,
     }
@@ -292,24 +294,24 @@ fn stream_of(config: &Json, was: Option<&Json>) -> Code {
 
 fn key_value(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
     let call = match op.act {
-        kv::Act::Put => KeyCall::Put,
-        kv::Act::Get => KeyCall::Get,
-        kv::Act::Create => KeyCall::Create,
-        kv::Act::Update => KeyCall::Update,
-        kv::Act::Delete => KeyCall::Delete,
-        kv::Act::Purge => KeyCall::Purge,
-        kv::Act::History => KeyCall::History,
-        kv::Act::Watch => KeyCall::Watch,
-        kv::Act::Keys => KeyCall::Keys,
-        kv::Act::Add | kv::Act::Edit => {
+        kv::OpKind::Put => KeyCall::Put,
+        kv::OpKind::Get => KeyCall::Get,
+        kv::OpKind::Create => KeyCall::Create,
+        kv::OpKind::Update => KeyCall::Update,
+        kv::OpKind::Delete => KeyCall::Delete,
+        kv::OpKind::Purge => KeyCall::Purge,
+        kv::OpKind::History => KeyCall::History,
+        kv::OpKind::Watch => KeyCall::Watch,
+        kv::OpKind::Keys => KeyCall::Keys,
+        kv::OpKind::Add | kv::OpKind::Edit => {
             let config = op.config.clone().unwrap_or_default();
             let body = config.body(&op.bucket, op.act, op.dialect);
             return match op.act {
-                kv::Act::Add => Some(stream_of(&json::parse(body.as_bytes()).ok()?, None)),
+                kv::OpKind::Add => Some(stream_of(&json::parse(body.as_bytes()).ok()?, None)),
                 _ => changed(client, id, &op.stream(), body.as_bytes()),
             };
         }
-        kv::Act::Remove => {
+        kv::OpKind::Remove => {
             let bucket = Value::Text(op.bucket.clone());
             return Some(Code::new(&bucket::DELETE_BUCKET, vec![("bucket", bucket)]));
         }
@@ -348,15 +350,15 @@ fn stored(op: &object::Op) -> Option<Code> {
         Some(Code::new(call, vec![("bucket", Value::Text(op.bucket.clone()))]))
     };
     let call = match op.act {
-        object::Act::Put => ObjectCall::Put,
-        object::Act::Get => ObjectCall::Get,
-        object::Act::Info => ObjectCall::Info,
-        object::Act::List => ObjectCall::List,
-        object::Act::Delete => ObjectCall::Delete,
-        object::Act::Remove => return in_store(&store::DELETE_STORE),
-        object::Act::Seal => return in_store(&store::SEAL),
-        object::Act::Watch => return in_store(&store::WATCH),
-        object::Act::Add => {
+        object::OpKind::Put => ObjectCall::Put,
+        object::OpKind::Get => ObjectCall::Get,
+        object::OpKind::Info => ObjectCall::Info,
+        object::OpKind::List => ObjectCall::List,
+        object::OpKind::Delete => ObjectCall::Delete,
+        object::OpKind::Remove => return in_store(&store::DELETE_STORE),
+        object::OpKind::Seal => return in_store(&store::SEAL),
+        object::OpKind::Watch => return in_store(&store::WATCH),
+        object::OpKind::Add => {
             let body = op.config.clone().unwrap_or_default().stream(&op.bucket, op.dialect);
             return Some(stream_of(&json::parse(body.as_bytes()).ok()?, None));
         }

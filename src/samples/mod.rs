@@ -18,6 +18,7 @@ mod build;
 mod calls;
 mod code;
 mod config;
+mod from_python;
 mod language;
 mod layout;
 mod notes;
@@ -25,16 +26,15 @@ mod options;
 mod snippet;
 #[cfg(test)]
 mod tests;
-mod typed;
 mod value;
 
 pub use action::{latest, latest_of};
 pub use build::{code, stored};
 pub use code::Code;
+pub use from_python::as_command;
 pub use language::Language;
 pub use notes::{NOTES, Note};
 pub use snippet::{KeyCall, ObjectCall, Snippet, WorkAnswer};
-pub use typed::as_command;
 
 /// Returns the titles of all calls.
 pub fn titles() -> impl Iterator<Item = &'static str> {

@@ -1,6 +1,6 @@
 //! The calls that a developer would write for the selected thing, and the last one that was made.
 
-use crate::client::object::name::{Place, place};
+use crate::client::object::name::{SubjectKind, subject_kind};
 use crate::samples::{self, Code, KeyCall, ObjectCall, Snippet, WorkAnswer};
 use crate::world::World;
 
@@ -102,7 +102,7 @@ fn of_entry(cluster: &str, stream: &str, subject: &str) -> Option<Vec<Snippet>> 
         let calls = [KeyCall::Get, KeyCall::Update, KeyCall::History, KeyCall::Delete];
         return Some(on_key(cluster, bucket, key, &calls));
     }
-    let Some(Place::Meta { bucket, name }) = place(subject) else { return None };
+    let Some(SubjectKind::Meta { bucket, name }) = subject_kind(subject) else { return None };
     let calls = [ObjectCall::Get, ObjectCall::Info, ObjectCall::Put, ObjectCall::Delete];
     Some(on_object(cluster, bucket, &name, &calls))
 }

@@ -123,11 +123,11 @@ impl PlayerCommand {
 /// A command to a lesson.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LessonCommand {
-    /// Goes to the next beat.
+    /// Goes to the next step.
     Next,
-    /// Goes back to the previous beat.
+    /// Goes back to the previous step.
     Back,
-    /// Goes to a beat, whether it was entered before or not.
+    /// Goes to a step, whether it was entered before or not.
     GoTo(usize),
     /// Sets a prediction: item and choice, or none.
     Choose(usize, Option<usize>),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::behaviour::{Publisher, Source};
-use crate::client::{Behaviour, Client, Doing, Program, Task};
+use crate::client::{Activity, Behaviour, Client, Program, Task};
 use crate::kernel::Time;
 
 use super::text::count;
@@ -16,17 +16,17 @@ const SHORT_SETTING: usize = 16;
 
 /// Describes the current activity for an application's pill, where there is little room.
 pub(super) fn few_words(client: &Client) -> Option<String> {
-    Some(match client.doing()? {
-        Doing::Working { task, in_hand, .. } if in_hand > 1 => {
+    Some(match client.activity()? {
+        Activity::Working { task, in_hand, .. } if in_hand > 1 => {
             format!("on {}, has {in_hand}", task.seq)
         }
-        Doing::Working { task, .. } if task.deliveries > 1 => format!("again on {}", task.seq),
-        Doing::Crashed { tasks } => match tasks.as_slice() {
+        Activity::Working { task, .. } if task.deliveries > 1 => format!("again on {}", task.seq),
+        Activity::Crashed { tasks } => match tasks.as_slice() {
             [] => "crashed".to_owned(),
             [one] => format!("crashed on {}", one.seq),
             [one, others @ ..] => format!("crashed on {}+{}", one.seq, others.len()),
         },
-        Doing::Says { what } => match client.program()?.knowledge().map(|known| known.values) {
+        Activity::Says { what } => match client.program()?.kv_data().map(|known| known.values) {
             Some(values)
                 if values.len() > 1 || what.len() > SHORT_SETTING && !values.is_empty() =>
             {
@@ -56,18 +56,18 @@ fn several(values: &BTreeMap<String, String>) -> String {
 /// Describes the current activity: "working on 7".
 pub(super) fn words(client: &Client) -> Option<String> {
     let program = client.program()?;
-    Some(match client.doing()? {
-        Doing::Off => "switched off".to_owned(),
-        Doing::Preparing { why } => why.to_string(),
-        Doing::Says { what } => what.to_string(),
-        Doing::Idle => idle(program.behaviour()),
-        Doing::Publishing { count } => format!("waiting for ack {count}"),
-        Doing::Working { task, in_hand, .. } => match in_hand {
+    Some(match client.activity()? {
+        Activity::Off => "switched off".to_owned(),
+        Activity::Preparing { why } => why.to_string(),
+        Activity::Says { what } => what.to_string(),
+        Activity::Idle => idle(program.behaviour()),
+        Activity::Publishing { count } => format!("waiting for ack {count}"),
+        Activity::Working { task, in_hand, .. } => match in_hand {
             0 | 1 => format!("working on {}", task_words(&task)),
             n => format!("working on {}, has {n}", task_words(&task)),
         },
-        Doing::Done => format!("done: {}", count(program.tally().published, "message")),
-        Doing::Crashed { tasks } => match tasks.as_slice() {
+        Activity::Done => format!("done: {}", count(program.counters().published, "message")),
+        Activity::Crashed { tasks } => match tasks.as_slice() {
             [] => "crashed".to_owned(),
             [one] => format!("crashed while working on {}", one.seq),
             [one, others @ ..] => {
@@ -125,14 +125,14 @@ pub(super) fn progress(since: Time, until: Time, now: Time) -> f64 {
 
 /// Returns the messages that an application has in hand with a sentence for each, the one in progress first.
 pub(super) fn in_hand(client: &Client, now: Time) -> Vec<(Arc<Task>, String)> {
-    let doing = client.doing();
-    let in_hand = client.program().map_or_else(Vec::new, Program::in_hand);
+    let doing = client.activity();
+    let in_hand = client.program().map_or_else(Vec::new, Program::held_tasks);
     let (tasks, work) = match &doing {
-        Some(Doing::Crashed { tasks }) => (tasks.clone(), None),
-        Some(Doing::Working { until, .. }) => (in_hand, Some(*until)),
+        Some(Activity::Crashed { tasks }) => (tasks.clone(), None),
+        Some(Activity::Working { until, .. }) => (in_hand, Some(*until)),
         _ => (in_hand, None),
     };
-    let crashed = matches!(doing, Some(Doing::Crashed { .. }));
+    let crashed = matches!(doing, Some(Activity::Crashed { .. }));
     tasks
         .into_iter()
         .enumerate()

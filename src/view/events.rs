@@ -3,7 +3,7 @@
 //! A new event gets a row here and a sentence in `caption`. The matches have no `_` arm, so that none is
 //! forgotten.
 
-use crate::client::{self, Answer, Outcome, Turn};
+use crate::client::{self, Answer, KvAppEvent, Outcome};
 use crate::kernel::EventKind;
 use crate::server::{self, ConsumerNote, Removal, SourcingNote};
 use crate::world::{Event, Note};
@@ -176,11 +176,11 @@ fn of_client(note: &client::Note) -> &'static Row {
         },
         Note::OrderLost { .. } => row!("out of order", 91, step(Refused)),
         Note::CaughtUp { .. } => row!("caught up", 67, None),
-        Note::Turn { turn, .. } => match turn {
-            Turn::Leads => row!("leader", 93, step(Done), milestone),
-            Turn::StepsDown => row!("steps down", 93, step(Refused), milestone),
-            Turn::Reloads => row!("reloads", 93, step(Done), milestone),
-            Turn::Loses => row!("rejected", 93, step(Refused), milestone),
+        Note::KvAppEvent { turn, .. } => match turn {
+            KvAppEvent::Leads => row!("leader", 93, step(Done), milestone),
+            KvAppEvent::StepsDown => row!("steps down", 93, step(Refused), milestone),
+            KvAppEvent::Reloads => row!("reloads", 93, step(Done), milestone),
+            KvAppEvent::Loses => row!("rejected", 93, step(Refused), milestone),
         },
         Note::Behaves { .. } => row!("acts", 70, None),
         Note::WorkStarted { .. } => row!("working", 89, part(Done)),

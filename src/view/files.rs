@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 
-use crate::client::object::{Act, Content, Done, File, MAX_SIZE, ObjectInfo, Op, name};
+use crate::client::object::{Content, File, MAX_SIZE, ObjectInfo, ObjectResult, Op, OpKind, name};
 use crate::client::{Call, Dialect, OpId, Outcome};
 use crate::kernel::ProcId;
 use crate::nats::api::StreamConfig;
@@ -94,8 +94,8 @@ pub(super) fn transfer(world: &World, process: ProcId, op: OpId) -> Option<Trans
     let Call::Object(call) = &*client.op(op)?.call else { return None };
     let mut parts = client.ops().filter(|(_, part)| part.part_of == Some(op));
     let (verb, far) = match call.act {
-        Act::Put => ("Uploading", parts.find_map(|(_, part)| part.uploaded())),
-        Act::Get => ("Downloading", parts.find_map(|(_, part)| part.read_so_far())),
+        OpKind::Put => ("Uploading", parts.find_map(|(_, part)| part.uploaded())),
+        OpKind::Get => ("Downloading", parts.find_map(|(_, part)| part.read_so_far())),
         _ => return None,
     };
     let (done, all) = far.unwrap_or((0, 1));
@@ -105,7 +105,7 @@ pub(super) fn transfer(world: &World, process: ProcId, op: OpId) -> Option<Trans
 /// Returns whether an operation is a download.
 pub(super) fn is_get(world: &World, process: ProcId, op: OpId) -> bool {
     let record = world.client(process).and_then(|client| client.op(op));
-    record.is_some_and(|it| matches!(&*it.call, Call::Object(call) if call.act == Act::Get))
+    record.is_some_and(|it| matches!(&*it.call, Call::Object(call) if call.act == OpKind::Get))
 }
 
 /// Returns whether a file can be dropped on a stream: it is an object store, it is not sealed, and there is a
@@ -122,7 +122,7 @@ pub fn put(client: &str, bucket: &str, content: Content, file: &str) -> Input {
 
 /// Returns the input that downloads an object.
 pub fn get(client: &str, bucket: &str, object: &str) -> Input {
-    let op = Op::object(Act::Get, bucket, object);
+    let op = Op::object(OpKind::Get, bucket, object);
     Input::Call { client: client.to_owned(), call: Call::Object(Box::new(op)) }
 }
 
@@ -133,7 +133,9 @@ pub type Got = Result<(String, Vec<Bytes>), String>;
 pub fn got(world: &World, process: ProcId, op: OpId) -> Option<Got> {
     let record = world.client(process)?.op(op)?;
     Some(match record.outcome.as_deref()? {
-        Outcome::Object(Ok(Done::Got(got))) => Ok((got.info.name.clone(), got.chunks.clone())),
+        Outcome::Object(Ok(ObjectResult::Downloaded(got))) => {
+            Ok((got.info.name.clone(), got.chunks.clone()))
+        }
         Outcome::Object(Err(why)) => Err(why.to_string()),
         _ => Err("no answer".to_owned()),
     })

@@ -18,17 +18,17 @@ pub struct LessonView {
     pub summary: String,
     /// The takeaway, for its end: one or two short lines.
     pub takeaway: String,
-    /// Its beats, in order.
-    pub beats: Vec<BeatDot>,
-    /// The index of the current beat.
-    pub beat: usize,
-    /// The visible items of this beat. They stay when the reader steps back on the stage.
+    /// Its steps, in order.
+    pub steps: Vec<StepDot>,
+    /// The index of the current step.
+    pub step: usize,
+    /// The visible items of this step. They stay when the reader steps back on the stage.
     pub items: Vec<LessonItem>,
     /// The index of the item that belongs to the moment on the stage.
     pub here: Option<usize>,
     /// The index of the item to scroll to: the open task or question, the latest answer, or the newest one.
     pub attend: Option<usize>,
-    /// The calls of this beat as code.
+    /// The calls of this step as code.
     pub code: Vec<Code>,
     /// The next step.
     pub next: NextStep,
@@ -91,9 +91,9 @@ pub struct MomentView {
     pub now: bool,
 }
 
-/// A beat as a dot in the lesson's progress bar.
+/// A step as a dot in the lesson's progress bar.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct BeatDot {
+pub struct StepDot {
     /// Its heading.
     pub title: String,
     /// True if it was entered, so that the reader can go there.
@@ -105,7 +105,7 @@ pub struct BeatDot {
 /// The next step in a lesson.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NextStep {
-    /// The reader goes to the next beat.
+    /// The reader goes to the next step.
     Next,
     /// Something is being shown; the reader can skip to its end.
     Engine,
@@ -117,7 +117,7 @@ pub enum NextStep {
     End,
 }
 
-/// A part of a beat.
+/// A part of a step.
 #[derive(Debug, Clone, PartialEq)]
 pub enum LessonItem {
     /// A paragraph.
@@ -163,7 +163,7 @@ pub struct WordsView {
 /// A prediction.
 #[derive(Debug, Clone, PartialEq)]
 pub struct AskView {
-    /// The index of the beat's item.
+    /// The index of the step's item.
     pub item: usize,
     /// The question.
     pub question: Vec<WordsView>,
@@ -202,7 +202,7 @@ pub enum Verdict {
 /// A task.
 #[derive(Debug, Clone, PartialEq)]
 pub struct GoalView {
-    /// The index of the beat's item.
+    /// The index of the step's item.
     pub item: usize,
     /// The instruction.
     pub task: Vec<WordsView>,

@@ -5,7 +5,7 @@
 //! copies and Raft bookkeeping never are. What applications do by themselves, again and again, only counts
 //! while nothing else is awaited. So the next milestone after a worker's death is not another worker's ack.
 
-use crate::client::{self, Behaviour, Call, OpId, OpRecord, Outcome, Turn};
+use crate::client::{self, Behaviour, Call, KvAppEvent, OpId, OpRecord, Outcome};
 use crate::kernel::{EventId, EventKind, ProcId, ProcState};
 use crate::server::{self, ConsumerNote, SourcingNote};
 use crate::world::bucket::Place;
@@ -127,7 +127,7 @@ fn of_client(cast: Cast<'_>, event: &Event, note: &client::Note) -> Rank {
                 _ => Rank::None,
             }
         }
-        Note::Turn { turn: Turn::Loses, .. } => Rank::Routine,
+        Note::KvAppEvent { turn: KvAppEvent::Loses, .. } => Rank::Routine,
         _ => Rank::News,
     }
 }
@@ -196,8 +196,8 @@ fn awaits_something(world: &World) -> bool {
 
 /// Returns whether a dead worker holds a task that was not redelivered yet, and another one can get it.
 fn holds_tasks(world: &World) -> bool {
-    let held = world.clients().filter_map(|(.., client)| match client.doing() {
-        Some(client::Doing::Crashed { tasks }) => Some(tasks),
+    let held = world.clients().filter_map(|(.., client)| match client.activity() {
+        Some(client::Activity::Crashed { tasks }) => Some(tasks),
         _ => None,
     });
     held.flatten().any(|task| {

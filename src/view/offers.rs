@@ -246,8 +246,8 @@ fn kinds(world: &World, entity: &Entity) -> &'static [On] {
 }
 
 /// Returns the actions that a thing offers now, with their labels.
-pub fn offers(world: &World, entity: &Entity, typist: &str) -> Vec<(String, Offer)> {
-    let selected = Selected::new(world, entity, typist);
+pub fn offers(world: &World, entity: &Entity, console_client: &str) -> Vec<(String, Offer)> {
+    let selected = Selected::new(world, entity, console_client);
     let kinds = kinds(world, entity);
     let mut offers = Vec::new();
     for offer in OFFERS.iter().filter(|offer| kinds.contains(&offer.on)) {
@@ -264,9 +264,9 @@ pub fn form(
     offer: Offer,
     entity: &Entity,
     other: Option<&Entity>,
-    typist: &str,
+    console_client: &str,
 ) -> Option<Form> {
-    let selected = Selected::new(world, entity, typist).beside(other);
+    let selected = Selected::new(world, entity, console_client).beside(other);
     let label = selected.filled(offer.label)?;
     let title = match selected.name() {
         Some(name) => format!("{label} · {name}"),
@@ -285,7 +285,7 @@ pub fn form(
 
 /// Returns the form that copies one stream or bucket to the place of another thing: to a stream, as a further
 /// source, or to a cluster or one of its servers, as a new mirror.
-pub fn copy(world: &World, from: &Entity, to: &Entity, typist: &str) -> Option<Form> {
+pub fn copy(world: &World, from: &Entity, to: &Entity, console_client: &str) -> Option<Form> {
     let (on, label, other) = match to {
         _ if from == to => return None,
         Entity::Stream { .. } => (to, "Add source{others}", from),
@@ -294,5 +294,5 @@ pub fn copy(world: &World, from: &Entity, to: &Entity, typist: &str) -> Option<F
     };
     let kinds = kinds(world, on);
     let mut offers = OFFERS.iter().filter(|offer| kinds.contains(&offer.on));
-    form(world, *offers.find(|offer| offer.label == label)?, on, Some(other), typist)
+    form(world, *offers.find(|offer| offer.label == label)?, on, Some(other), console_client)
 }

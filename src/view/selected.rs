@@ -24,14 +24,14 @@ pub(super) struct Selected<'a> {
     world: &'a World,
     entity: &'a Entity,
     /// The client that runs the line.
-    typist: &'a str,
+    console_client: &'a str,
     /// Another thing that the action concerns.
     other: Option<&'a Entity>,
 }
 
 impl<'a> Selected<'a> {
-    pub(super) fn new(world: &'a World, entity: &'a Entity, typist: &'a str) -> Self {
-        Self { world, entity, typist, other: None }
+    pub(super) fn new(world: &'a World, entity: &'a Entity, console_client: &'a str) -> Self {
+        Self { world, entity, console_client, other: None }
     }
 
     /// Adds another thing that the action concerns.
@@ -195,10 +195,10 @@ impl<'a> Selected<'a> {
 
     /// Returns the last message that the typist has received and not answered.
     fn received(&self) -> Option<Unanswered> {
-        let client = self.world.client(self.world.process(self.typist)?)?;
+        let client = self.world.client(self.world.process(self.console_client)?)?;
         let mut open = client.unanswered().into_iter().rev();
         open.find(|one| match self.entity {
-            Entity::App(process) => self.world.name(*process) == self.typist,
+            Entity::App(process) => self.world.name(*process) == self.console_client,
             Entity::Consumer { stream, name, .. } => {
                 (&one.delivery.stream, &one.delivery.consumer) == (stream, name)
             }
@@ -273,9 +273,11 @@ impl<'a> Selected<'a> {
 
     /// Returns the domain to name in a line, if the typist is in another one.
     pub(super) fn far_domain(&self) -> Option<String> {
-        let typist =
-            self.world.process(self.typist).and_then(|process| self.world.cluster_of(process));
-        let (own, far) = (domain(self.world, typist?), domain(self.world, self.place()));
+        let console_client = self
+            .world
+            .process(self.console_client)
+            .and_then(|process| self.world.cluster_of(process));
+        let (own, far) = (domain(self.world, console_client?), domain(self.world, self.place()));
         (own != far && !far.is_empty()).then_some(far)
     }
 }

@@ -165,7 +165,7 @@ fn knobs_turned_while_it_runs_give_the_same_world_every_time() {
     one.seek(last);
     assert_eq!(end(&one), end(&two));
     let worker = one.cursor().client(one.cursor().process("worker-3").unwrap()).unwrap();
-    let tally = worker.program().unwrap().tally();
+    let tally = worker.program().unwrap().counters();
     assert!(tally.finished > 5, "the knob had an effect: {tally:?}");
 }
 
@@ -265,7 +265,7 @@ proptest! {
         }
         cluster.pass(Span::secs(120));
         let story = Story::of(&cluster);
-        let tally = *cluster.state_of("shop").program().unwrap().tally();
+        let tally = *cluster.state_of("shop").program().unwrap().counters();
         prop_assert_eq!(tally.published, 20);
         let stored = story.stored.len() as u64;
         prop_assert!(stored >= tally.acked, "no acknowledged task is lost: {tally:?}, {stored} stored");

@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use windtunnel::client::kv::{Act, Bucket, Got, KvError, Op};
+use windtunnel::client::kv::{Bucket, KvError, KvResult, Op, OpKind};
 use windtunnel::client::{Behaviour, Call, OpId, Outcome};
 use windtunnel::kernel::Span;
 use windtunnel::world::Input;
@@ -130,7 +130,7 @@ impl Writers {
         topology.clients[WRITERS.len()].behaviour = Some(reads);
         let mut plan = Plan::new(topology, "bucket with three writers".to_owned());
         let config = Bucket { replicas: 3, history: 64, ..Bucket::default() };
-        let add = Op { config: Some(Box::new(config)), ..Op::new(Act::Add, BUCKET) };
+        let add = Op { config: Some(Box::new(config)), ..Op::new(OpKind::Add, BUCKET) };
         plan.setup("w1", Call::Kv(Box::new(add)));
         let storm = Storm::new(Plan { streams: 1, ..plan });
         Self { storm, asked: Vec::new(), seen: BTreeMap::new(), revisions: BTreeMap::new() }
@@ -145,11 +145,11 @@ impl Writers {
         let value = format!("{writer}-{}", self.asked.len());
         let last = self.seen.get(&(writer, key)).copied().unwrap_or(0);
         let (kind, act) = match self.storm.rng.below(20) {
-            0..=9 if last > 0 => (Kind::Update(last), Act::Update),
-            10..=11 if last > 0 => (Kind::Delete(last), Act::Delete),
-            12..=13 => (Kind::Put, Act::Put),
-            14..=15 => (Kind::Create, Act::Create),
-            _ => (Kind::Read, Act::Get),
+            0..=9 if last > 0 => (Kind::Update(last), OpKind::Update),
+            10..=11 if last > 0 => (Kind::Delete(last), OpKind::Delete),
+            12..=13 => (Kind::Put, OpKind::Put),
+            14..=15 => (Kind::Create, OpKind::Create),
+            _ => (Kind::Read, OpKind::Get),
         };
         let op = Op::key(act, BUCKET, key).value(&value);
         let op = match kind {
@@ -182,8 +182,10 @@ impl Writers {
                 asked.end = now.nanos();
                 asked.outcome = Some(outcome.clone());
                 let seen = match outcome {
-                    Outcome::Kv(Ok(Got::Revision(revision))) => (*revision, asked.value.clone()),
-                    Outcome::Kv(Ok(Got::Entry(entry))) => (entry.revision, entry.text()),
+                    Outcome::Kv(Ok(KvResult::Revision(revision))) => {
+                        (*revision, asked.value.clone())
+                    }
+                    Outcome::Kv(Ok(KvResult::Entry(entry))) => (entry.revision, entry.text()),
                     _ => continue,
                 };
                 let live = !matches!(asked.kind, Kind::Delete(_));
@@ -223,12 +225,12 @@ impl Writers {
     fn checked(&self, asked: &Asked) -> Option<Done> {
         let answer = match asked.outcome.as_ref() {
             // Only reads at the end must be up to date.
-            Some(Outcome::Kv(Ok(Got::Entry(entry)))) if asked.value == "end" => {
+            Some(Outcome::Kv(Ok(KvResult::Entry(entry)))) if asked.value == "end" => {
                 Answer::Done(entry.revision)
             }
             Some(Outcome::Kv(Err(KvError::KeyNotFound))) if asked.value == "end" => Answer::Done(0),
             _ if asked.kind == Kind::Read => return None,
-            Some(Outcome::Kv(Ok(Got::Revision(revision)))) => Answer::Done(*revision),
+            Some(Outcome::Kv(Ok(KvResult::Revision(revision)))) => Answer::Done(*revision),
             Some(Outcome::Kv(Err(KvError::WrongLast(_) | KvError::Exists(_)))) => Answer::Refused,
             _ => Answer::Unknown(self.revisions.get(&asked.value).copied()),
         };
@@ -239,7 +241,7 @@ impl Writers {
     /// servers and their consumers.
     fn watched_to_the_end(&self) {
         let configuration =
-            self.storm.cluster.state_of(READER).program().unwrap().knowledge().unwrap().values;
+            self.storm.cluster.state_of(READER).program().unwrap().kv_data().unwrap().values;
         let has = |key: &str| configuration.get(key).cloned();
         let view = self.storm.cluster.world.stream(0, "KV_b").unwrap();
         let store = view.best().unwrap().stream.store();
@@ -278,7 +280,7 @@ impl Writers {
         self.storm.mend_links();
         self.pass(Span::secs(30))?;
         for key in KEYS {
-            self.ask("w2", key, Kind::Read, "end".to_owned(), Op::key(Act::Get, BUCKET, key));
+            self.ask("w2", key, Kind::Read, "end".to_owned(), Op::key(OpKind::Get, BUCKET, key));
             self.pass(Span::secs(6))?;
         }
         let values = self.look();

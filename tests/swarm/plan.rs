@@ -3,7 +3,7 @@
 //! follows from the seed.
 
 use windtunnel::client::behaviour::{Worker, WorkerMode};
-use windtunnel::client::kv::{Act, Bucket, Op};
+use windtunnel::client::kv::{Bucket, Op, OpKind};
 use windtunnel::client::{Behaviour, Call, ConsumerDraft};
 use windtunnel::kernel::{LinkSpec, Ratio, Rng, Span};
 use windtunnel::server::{JetStreamSettings, ServerSettings};
@@ -133,7 +133,7 @@ impl Plan {
         let replicas = self.replicas(rng, at) as u32;
         let bucket = format!("config-{c}");
         let config = Some(Box::new(Bucket { history: 64, replicas, ..Bucket::default() }));
-        let call = Call::Kv(Box::new(Op { config, ..Op::new(Act::Add, &bucket) }));
+        let call = Call::Kv(Box::new(Op { config, ..Op::new(OpKind::Add, &bucket) }));
         self.setup(&b, call);
         self.streams += 1;
         self.buckets.extend([(a, bucket.clone()), (b, bucket)]);

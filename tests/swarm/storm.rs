@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use windtunnel::client::kv::{Act, Op};
+use windtunnel::client::kv::{Op, OpKind};
 use windtunnel::client::{Call, Draft};
 use windtunnel::kernel::{LinkSpec, Rng, Span};
 use windtunnel::world::Input;
@@ -142,7 +142,7 @@ impl Storm {
         let buckets = self.plan.buckets.clone();
         let (client, bucket) = self.one_of(&buckets);
         let key = self.one_of(&["colour", "size", "mode"]);
-        let op = Op::key(Act::Put, &bucket, key).value(&format!("value-{}", self.published));
+        let op = Op::key(OpKind::Put, &bucket, key).value(&format!("value-{}", self.published));
         self.give(Input::Call { client, call: Call::Kv(Box::new(op)) });
     }
 

@@ -100,23 +100,23 @@ fn Steps(
     lesson: Shown,
 ) -> impl IntoView {
     let ctx = expect_context::<Ctx>();
-    let steps = Memo::new(move |_| lesson.get().map(|view| (view.beats.clone(), view.beat)));
+    let progress = Memo::new(move |_| lesson.get().map(|view| (view.steps.clone(), view.step)));
     view! {
         <nav class="steps-bar" aria-label="Steps of the lesson">
             {reactive_view(move || {
-                let (beats, here) = steps.get().unwrap_or_default();
-                let count = beats.len();
-                let bars = beats.into_iter().enumerate().map(|(n, beat)| {
+                let (steps, here) = progress.get().unwrap_or_default();
+                let count = steps.len();
+                let bars = steps.into_iter().enumerate().map(|(n, step)| {
                     let current = n == here;
                     view! {
                         <button
                             type="button"
                             class="step"
-                            class:over=beat.over
+                            class:over=step.over
                             class:here=current
                             aria-current=current.then_some("step")
-                            aria-label=format!("Step {}: {}", n + 1, beat.title)
-                            title=beat.title
+                            aria-label=format!("Step {}: {}", n + 1, step.title)
+                            title=step.title
                             on:click=on_click(move |_| {
                                 ctx.send(PlayerCommand::Lesson(LessonCommand::GoTo(n)));
                             })

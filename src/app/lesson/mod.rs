@@ -86,17 +86,17 @@ pub(crate) fn LessonPage(
     let opened = Opened { console, diagram, wire: closed(), details: closed() };
     provide_context(opened);
     // The panels that a step needs open when it begins, and close with it.
-    let step = Memo::new(move |_| lesson.get().map(|view| (view.beat, view.panels)));
+    let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
     effect(move |before: Option<Option<usize>>| {
-        let (beat, needed) = step.get().unzip();
+        let (step, needed) = current.get().unzip();
         let needed = needed.unwrap_or_default();
         opened.console.set(needed.output);
         opened.diagram.set(needed.diagram);
         opened.wire.set(needed.wire);
-        if before.is_some_and(|before| before != beat) && ctx.selection().is_some() {
+        if before.is_some_and(|before| before != step) && ctx.selection().is_some() {
             ctx.select(None);
         }
-        beat
+        step
     });
     effect(move |before: Option<bool>| {
         let details = opened.details.get();

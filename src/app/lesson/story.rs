@@ -43,10 +43,10 @@ pub(super) fn Story(
 /// Returns the text in the caption's place until something has happened in a step.
 fn opening(lesson: &LessonView) -> String {
     let text = match lesson.next {
-        _ if lesson.beat == 0 => Some(&*lesson.summary),
+        _ if lesson.step == 0 => Some(&*lesson.summary),
         NextStep::Choose => Some("Answer the question to see what happens."),
         NextStep::Do => Some("It's your turn. Then see here what happens."),
-        _ => lesson.beats.get(lesson.beat).map(|beat| &*beat.title),
+        _ => lesson.steps.get(lesson.step).map(|step| &*step.title),
     };
     text.unwrap_or_default().to_owned()
 }

@@ -35,8 +35,8 @@ pub(super) fn Text(
     };
     let heading = Memo::new(move |_| {
         let view = lesson.get()?;
-        let title = view.beats.get(view.beat)?.title.clone();
-        Some((view.beat, view.beats.len(), title))
+        let title = view.steps.get(view.step)?.title.clone();
+        Some((view.step, view.steps.len(), title))
     });
     let count = Memo::new(move |_| lesson.get().map_or(0, |view| view.items.len()));
     let here = Memo::new(move |_| lesson.get()?.here);
@@ -71,8 +71,8 @@ pub(super) fn Text(
                     {reactive_view(move || heading.get().map(|(n, of, title)| format!("Step {} of {of}: {title}", n + 1)))}
                 </p>
                 {reactive_view(move || {
-                    let beat = heading.get().map(|(n, ..)| n);
-                    (0..count.get()).map(|n| part(ctx, lesson, here, beat, n)).collect_view()
+                    let step = heading.get().map(|(n, ..)| n);
+                    (0..count.get()).map(|n| part(ctx, lesson, here, step, n)).collect_view()
                 })}
                 {reactive_view(move || {
                     let all = trouble.get().into_iter();
@@ -109,11 +109,11 @@ fn part(
     ctx: Ctx,
     lesson: Shown,
     here: Memo<Option<usize>>,
-    beat: Option<usize>,
+    step: Option<usize>,
     n: usize,
 ) -> AnyView {
     let item = Memo::new(move |_| {
-        let view = lesson.get().filter(|view| Some(view.beat) == beat)?;
+        let view = lesson.get().filter(|view| Some(view.step) == step)?;
         let wants = |item: &LessonItem| matches!(item, LessonItem::Ask(_) | LessonItem::Goal(_));
         let is_old = view.items.iter().skip(n + 1).any(wants);
         Some((view.items.get(n)?.clone(), is_old))
@@ -128,7 +128,7 @@ fn part(
 /// The state of the text that decides what to scroll to.
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct News {
-    beat: usize,
+    step: usize,
     items: usize,
     answered: usize,
     attend: Option<usize>,
@@ -145,7 +145,7 @@ impl News {
         let answered =
             |item: &&LessonItem| matches!(item, LessonItem::Ask(ask) if ask.verdict.is_some());
         Self {
-            beat: view.beat,
+            step: view.step,
             items: view.items.len(),
             answered: view.items.iter().filter(answered).count(),
             attend: view.attend,
@@ -158,7 +158,7 @@ impl News {
 
     /// Returns it with the first unread item, given the state before.
     fn after(self, before: Option<Self>) -> Self {
-        let unread = match before.filter(|before| before.beat == self.beat) {
+        let unread = match before.filter(|before| before.step == self.step) {
             // The reader's last action, and its result.
             Some(before) if before.waits && (before.items < self.items || !self.waits) => {
                 before.items.saturating_sub(1)
@@ -171,7 +171,7 @@ impl News {
 
     /// Scrolls to the new parts, as little as is needed. If they do not fit, their beginning is shown.
     fn show(self, before: Option<Self>, column: &web_sys::HtmlElement) {
-        let same_step = before.filter(|before| before.beat == self.beat);
+        let same_step = before.filter(|before| before.step == self.step);
         let Some(before) = same_step else {
             return column.set_scroll_top(0);
         };

@@ -34,10 +34,10 @@ pub(super) fn Way(
     let following = RwSignal::new(None::<Option<Entry>>);
     effect(move |_| {
         let Some(view) = lesson.get() else { return };
-        let reached = view.beats.iter().filter(|beat| beat.entered).count();
+        let reached = view.steps.iter().filter(|step| step.entered).count();
         let progress = match view.next {
             NextStep::End => Progress::Done,
-            _ => Progress::Step(reached, view.beats.len()),
+            _ => Progress::Step(reached, view.steps.len()),
         };
         done::remember(view.order, progress);
     });
@@ -84,8 +84,8 @@ fn free(ctx: Ctx, onward: Option<AnyView>) -> AnyView {
 
 fn on(ctx: Ctx, lesson: Shown, playing: Memo<bool>) -> AnyView {
     let state =
-        Memo::new(move |_| lesson.with(|view| view.as_ref().map(|view| (view.beat, view.next))));
-    let is_first = move || state.get().is_none_or(|(beat, _)| beat == 0);
+        Memo::new(move |_| lesson.with(|view| view.as_ref().map(|view| (view.step, view.next))));
+    let is_first = move || state.get().is_none_or(|(step, _)| step == 0);
     let next = move || state.get().map_or(NextStep::Engine, |(_, next)| next);
     // Events are shown first; the reader can skip them with the button beside the moments.
     let can_go = move || !playing.get() && matches!(next(), NextStep::Next | NextStep::Engine);
@@ -109,7 +109,7 @@ fn on(ctx: Ctx, lesson: Shown, playing: Memo<bool>) -> AnyView {
             class="btn"
             aria-disabled=reactive_attr(move || is_first().to_string())
             on:click=on_click(move |_| {
-                if state.get_untracked().is_some_and(|(beat, _)| beat > 0) {
+                if state.get_untracked().is_some_and(|(step, _)| step > 0) {
                     ctx.send(PlayerCommand::Lesson(LessonCommand::Back));
                 }
             })
@@ -150,7 +150,7 @@ pub(in crate::app) fn follow() -> bool {
 /// Returns to the demonstration from which [`follow`] led here, if this one is at its beginning. Returns whether
 /// it does.
 pub(in crate::app) fn turn_back(ctx: Ctx) -> bool {
-    let step = ctx.frame.with_untracked(|frame| frame.lesson.as_ref().map(|view| view.beat));
+    let step = ctx.frame.with_untracked(|frame| frame.lesson.as_ref().map(|view| view.step));
     let before = document().referrer();
     let before = before.split_once("lesson=").map(|(_, name)| name);
     let came_from_one = before.is_some_and(|name| name.starts_with(DEMOS.trim_end_matches('/')));

@@ -51,8 +51,8 @@ fn check_file(file: &str) -> bool {
     };
     let report = &played.report;
     println!("{}. {} ({} min)", lesson.order, lesson.title, lesson.minutes);
-    for (n, (beat, (title, time))) in lesson.beats.iter().zip(&report.beats).enumerate() {
-        println!("  {file}:{}: beat {}, {title}: {time}", beat.line, n + 1);
+    for (n, (step, (title, time))) in lesson.steps.iter().zip(&report.steps).enumerate() {
+        println!("  {file}:{}: step {}, {title}: {time}", step.line, n + 1);
     }
     for outcome in &report.outcomes {
         let mark = if outcome.fine { "ok    " } else { "WRONG " };
@@ -61,7 +61,7 @@ fn check_file(file: &str) -> bool {
     for (line, what) in advice::written(&lesson).into_iter().chain(advice::shown(&played.play)) {
         println!("  {file}:{line}: advice {what}");
     }
-    println!("  {} steps of the engine, digest {:016x}", report.steps, report.digest);
+    println!("  {} steps of the engine, digest {:016x}", report.engine_steps, report.digest);
     report.is_fine() & tell_waits(&lesson)
 }
 
@@ -70,7 +70,7 @@ fn tell_waits(lesson: &Arc<Lesson>) -> bool {
     let Ok(pacing) = pacing(lesson) else { return false };
     for wait in pacing.waits.iter().filter(|wait| wait.ms > 0.0) {
         let mark = if wait.ms > LONGEST_WAIT_MS { "TOO LONG " } else { "" };
-        println!("  {mark}{:.1} s after {} in {}:", wait.ms / 1_000.0, wait.after, wait.beat);
+        println!("  {mark}{:.1} s after {} in {}:", wait.ms / 1_000.0, wait.after, wait.step);
         wait.told.iter().for_each(|told| println!("      {told}"));
     }
     println!("  a reader needs {:.1} min; the lesson says {}", pacing.minutes, lesson.minutes);

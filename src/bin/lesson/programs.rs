@@ -8,7 +8,7 @@ use std::sync::Arc;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
-use windtunnel::lesson::{Lesson, Part, Step, check};
+use windtunnel::lesson::{Lesson, LessonEvent, Part, check};
 use windtunnel::nats::Headers;
 use windtunnel::samples::{self, Code, Language, NOTES};
 use windtunnel::world::World;
@@ -46,14 +46,14 @@ pub(crate) fn write(folder: &str, lessons: &[(String, Arc<Lesson>)]) -> bool {
 impl Programs {
     /// Adds the calls that a lesson shows and, if wanted, the new ones that it makes.
     fn add(&mut self, file: &str, lesson: &Arc<Lesson>, makes: bool) -> Result<(), String> {
-        let (mut beat, mut began, mut before) = (0, None, None);
+        let (mut step, mut began, mut before) = (0, None, None);
         let played = check::play_with(lesson, |world, mark| {
             // A command has begun; its effect belongs to the next part.
             let mut has_begun = false;
-            match mark.step {
-                Step::Entered(entered) => (beat, began) = (entered, Some(world.clone())),
-                Step::Passed(item) => {
-                    let item = lesson.beats.get(beat).and_then(|beat| beat.items.get(item));
+            match mark.event {
+                LessonEvent::Entered(entered) => (step, began) = (entered, Some(world.clone())),
+                LessonEvent::Passed(item) => {
+                    let item = lesson.steps.get(step).and_then(|step| step.items.get(item));
                     let line = item.map_or(0, |item| item.line);
                     let at = format!("{file}:{line}");
                     if let Some(Part::Code(all)) = item.map(|item| &item.part) {

@@ -165,8 +165,8 @@ impl KvApp {
     }
 
     /// Returns whether it has reached its limit.
-    pub(in crate::client) fn is_done(&self, tally: &super::Tally) -> bool {
-        self.job == Job::Counter && self.limit.is_some_and(|limit| tally.acked >= limit)
+    pub(in crate::client) fn is_done(&self, counters: &super::Counters) -> bool {
+        self.job == Job::Counter && self.limit.is_some_and(|limit| counters.acked >= limit)
     }
 
     /// Returns the key that it writes.

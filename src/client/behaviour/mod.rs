@@ -4,7 +4,7 @@
 //! program does, through [`super::Call`]s, and knows only what the library tells it. Settings can be changed
 //! while it runs.
 
-mod doing;
+mod activity;
 mod knobs;
 mod kv_app;
 pub mod publisher;
@@ -15,7 +15,7 @@ pub mod worker;
 
 use crate::nats::json::tagged;
 
-pub use doing::{Alarm, Doing, Knowledge, Tally, Turn};
+pub use activity::{Activity, Counters, KvAppData, KvAppEvent, ProgramTimer};
 pub use knobs::{Knob, KnobKind, describe_changes};
 pub use kv_app::{Job, KvApp};
 pub use publisher::Publisher;

@@ -10,7 +10,7 @@ use crate::client::{Call, Delivery, Outcome, Timer};
 use crate::kernel::Span;
 use crate::nats::{Message, Subject};
 
-use super::{AGAIN, Consuming};
+use super::{AGAIN, ConsumeState};
 
 /// The time after which a request of a continuous pull expires (nats.go, nats.js, nats.rs: 30 s).
 pub(in crate::client) const PULL_EXPIRES: Span = Span::secs(30);
@@ -19,7 +19,7 @@ pub(in crate::client) const PULL_HEARTBEAT: Span = Span::secs(15);
 /// The number of messages requested from an ordered pull consumer (nats.js: 100).
 const ORDERED_BATCH: u32 = 100;
 
-impl Consuming {
+impl ConsumeState {
     /// Handles a status from the consumer; returns `None` for a message, which it counts.
     pub(in crate::client) fn on_message(
         &mut self,

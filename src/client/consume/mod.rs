@@ -30,7 +30,7 @@ pub(super) const EXISTS: [u16; 3] = [10013, 10105, 10148];
 
 /// The state of an operation that receives from a consumer.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Consuming {
+pub(super) struct ConsumeState {
     /// True if the consumer exists and the client receives from it.
     subscribed: bool,
     /// True while it waits for a consumer to be created.
@@ -83,7 +83,7 @@ as_json! {
     deliver_subject, deliver_group,
 }
 
-impl Consuming {
+impl ConsumeState {
     /// Starts creating a consumer as one of the libraries does; returns whether it is the first.
     fn begin_creating(&mut self) -> bool {
         (self.creating, self.deliver, self.infos) = (true, None, 0);

@@ -8,15 +8,15 @@ use crate::client::consumer::{ORDERED_ACK_WAIT, ORDERED_HEARTBEAT};
 use crate::client::open_op::{Next, OpenOp};
 use crate::client::{
     API_TIMEOUT, Call, ConsumerDraft, Context, Deliver, Delivery, Dialect, OpRecord, Outcome,
-    Reading,
+    ReadOptions,
 };
 use crate::nats::Message;
 use crate::nats::json;
 use crate::nats::protocol::ClientOp;
 
-use super::Consuming;
+use super::ConsumeState;
 
-impl Reading {
+impl ReadOptions {
     /// Returns the subject and body that create the consumer; with a name for Go's client.
     pub(super) fn request(
         &self,
@@ -71,14 +71,14 @@ impl OpRecord {
     }
 }
 
-impl Consuming {
+impl ConsumeState {
     /// Creates an ordered consumer as one of the libraries does.
     pub(super) fn create_reader(
         &mut self,
         op: &mut OpenOp<'_>,
         stream: &str,
         draft: &ConsumerDraft,
-        how: &Reading,
+        how: &ReadOptions,
     ) {
         let inbox = new_inbox(op.cx);
         let name = op.cx.rng().base62(8);

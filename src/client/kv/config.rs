@@ -7,7 +7,7 @@ use crate::kernel::Span;
 use crate::nats::api::{Compression, Storage, StreamConfig};
 use crate::nats::json::{ToJson, Writer, as_json};
 
-use super::Act;
+use super::OpKind;
 
 /// The most values that a bucket can keep for each key.
 const HISTORY_MAX: u32 = 64;
@@ -97,7 +97,7 @@ impl Bucket {
     ///
     /// # Errors
     /// The text says what is wrong.
-    pub(super) fn check(&self, act: Act, dialect: Dialect) -> Result<(), String> {
+    pub(super) fn check(&self, act: OpKind, dialect: Dialect) -> Result<(), String> {
         if self.history > HISTORY_MAX {
             return Err(format!("history limited to a max of {HISTORY_MAX}"));
         }
@@ -105,7 +105,7 @@ impl Bucket {
             return Err("a bucket is a copy of one or gathers from several, not both".to_owned());
         }
         // nats-py has no call to change a bucket, only the one for streams, which knows all options.
-        if act != Act::Add {
+        if act != OpKind::Add {
             return Ok(());
         }
         refuse_unknown(
@@ -159,7 +159,7 @@ impl Bucket {
 
     /// Returns the body that creates or changes the stream, as a client writes it. When nats-py changes a
     /// bucket, it keeps the options that it does not know when it creates one.
-    pub fn body(&self, bucket: &str, act: Act, dialect: Dialect) -> String {
+    pub fn body(&self, bucket: &str, act: OpKind, dialect: Dialect) -> String {
         let mut to = Writer::default();
         to.open().field("name", &format!("KV_{bucket}"));
         to.some("description", &self.description);
@@ -183,7 +183,7 @@ impl Bucket {
                 to.field("sealed", &false).field("deny_delete", &true);
                 to.field("deny_purge", &false).field("allow_rollup_hdrs", &true);
                 to.some("allow_direct", &self.direct).field("allow_msg_ttl", &true);
-                if act == Act::Edit {
+                if act == OpKind::Edit {
                     self.placement(&mut to);
                     self.origins(&mut to, bucket);
                     to.some("compression", &self.compression.then_some("s2"));

@@ -21,13 +21,13 @@ use super::Dialect;
 
 pub use config::Bucket;
 pub use entry::{Entry, Operation};
-pub use outcome::{Got, KvError};
+pub use outcome::{KvError, KvResult};
 
 pub(super) use config::refuse_unknown;
 
 /// The operations on buckets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Act {
+pub enum OpKind {
     /// Create a bucket.
     Add,
     /// Change a bucket's configuration (Go's `UpdateKeyValue`).
@@ -64,12 +64,12 @@ pub enum Act {
 }
 
 words! {
-    Act: "add" Add, "edit" Edit, "remove" Remove, "status" Status, "buckets" Buckets, "put" Put, "get" Get,
+    OpKind: "add" Add, "edit" Edit, "remove" Remove, "status" Status, "buckets" Buckets, "put" Put, "get" Get,
     "create" Create, "update" Update, "delete" Delete, "purge" Purge, "purge_deletes" PurgeDeletes,
     "keys" Keys, "entries" Entries, "history" History, "watch" Watch,
 }
 
-impl Act {
+impl OpKind {
     /// Returns whether it publishes a message to a key.
     pub fn writes(self) -> bool {
         matches!(self, Self::Put | Self::Create | Self::Update | Self::Delete | Self::Purge)
@@ -80,7 +80,7 @@ impl Act {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Op {
     /// The kind of operation.
-    pub act: Act,
+    pub act: OpKind,
     /// The bucket.
     pub bucket: String,
     /// The key, or the pattern of a history.
@@ -122,12 +122,12 @@ as_json! {
 
 impl Op {
     /// Creates an operation on a bucket.
-    pub fn new(act: Act, bucket: &str) -> Self {
+    pub fn new(act: OpKind, bucket: &str) -> Self {
         Self { act, bucket: bucket.to_owned(), ..Self::default() }
     }
 
     /// Creates an operation on a key.
-    pub fn key(act: Act, bucket: &str, key: &str) -> Self {
+    pub fn key(act: OpKind, bucket: &str, key: &str) -> Self {
         Self { key: key.to_owned(), ..Self::new(act, bucket) }
     }
 
@@ -145,7 +145,7 @@ impl Op {
 
     /// Returns whether it runs until it is cancelled.
     pub fn is_lasting(&self) -> bool {
-        self.act == Act::Watch
+        self.act == OpKind::Watch
     }
 
     /// Returns the name of the stream.
@@ -158,20 +158,20 @@ impl Op {
     /// # Errors
     /// The text says what is wrong, and what would be right.
     pub(super) fn check(&self) -> Result<(), String> {
-        if self.act != Act::Buckets {
+        if self.act != OpKind::Buckets {
             names::bucket(&self.bucket)?;
         }
         match self.act {
-            Act::Put | Act::Get | Act::Create | Act::Update | Act::Delete => {
+            OpKind::Put | OpKind::Get | OpKind::Create | OpKind::Update | OpKind::Delete => {
                 names::key(&self.key, self.dialect)
             }
             // nats-py does not check the key of a purge: a pattern purges all keys that match it.
-            Act::Purge if self.dialect == Dialect::Go => names::key(&self.key, self.dialect),
-            Act::History if self.dialect == Dialect::Go => names::pattern(&self.key),
-            Act::Watch | Act::Keys | Act::Entries if self.dialect == Dialect::Go => {
+            OpKind::Purge if self.dialect == Dialect::Go => names::key(&self.key, self.dialect),
+            OpKind::History if self.dialect == Dialect::Go => names::pattern(&self.key),
+            OpKind::Watch | OpKind::Keys | OpKind::Entries if self.dialect == Dialect::Go => {
                 self.keys.iter().try_for_each(|key| names::pattern(key))
             }
-            Act::Add | Act::Edit => {
+            OpKind::Add | OpKind::Edit => {
                 self.config.iter().try_for_each(|config| config.check(self.act, self.dialect))
             }
             _ => Ok(()),

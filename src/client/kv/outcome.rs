@@ -7,7 +7,7 @@ use super::Entry;
 
 /// The result of an operation on a key-value bucket.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Got {
+pub enum KvResult {
     /// The operation succeeded, without a result.
     Done,
     /// The new revision of the key.
@@ -63,7 +63,7 @@ pub enum KvError {
     Unreadable,
 }
 
-impl Fold for Got {
+impl Fold for KvResult {
     fn fold(&self, digest: &mut Digest) {
         digest.variant(self);
         digest.word(match self {

@@ -21,5 +21,5 @@ pub use content::{Content, File, MAX_SIZE};
 pub use digest::{Hasher, digest, hex};
 pub(super) use info::written_time;
 pub use info::{BadMeta, CHUNK_SIZE, Link, ObjectInfo, ObjectMeta, ObjectOptions};
-pub use op::{Act, Op};
-pub use outcome::{Done, Got, ObjectError};
+pub use op::{Op, OpKind};
+pub use outcome::{Download, ObjectError, ObjectResult};

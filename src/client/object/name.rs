@@ -36,7 +36,7 @@ pub fn meta(bucket: &str, name: &str) -> String {
 
 /// The meaning of a subject in an object store.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Place<'a> {
+pub enum SubjectKind<'a> {
     /// A chunk of an upload.
     Chunk {
         /// The bucket.
@@ -54,13 +54,13 @@ pub enum Place<'a> {
 }
 
 /// Returns the meaning of a subject, if it belongs to an object store.
-pub fn place(subject: &str) -> Option<Place<'_>> {
+pub fn subject_kind(subject: &str) -> Option<SubjectKind<'_>> {
     let (bucket, rest) = subject.strip_prefix("$O.")?.split_once('.')?;
     if let Some(nuid) = rest.strip_prefix("C.") {
-        return Some(Place::Chunk { bucket, nuid });
+        return Some(SubjectKind::Chunk { bucket, nuid });
     }
     let name = URL_SAFE.decode(rest.strip_prefix("M.")?).ok()?;
-    Some(Place::Meta { bucket, name: String::from_utf8(name).ok()? })
+    Some(SubjectKind::Meta { bucket, name: String::from_utf8(name).ok()? })
 }
 
 /// Checks whether this can be the name of a bucket.
@@ -94,12 +94,15 @@ mod tests {
     fn subjects_are_read_again() {
         for name in ["a b/ü.txt", ">", "x"] {
             let subject = meta("b", name);
-            assert_eq!(place(&subject), Some(Place::Meta { bucket: "b", name: name.to_owned() }));
+            assert_eq!(
+                subject_kind(&subject),
+                Some(SubjectKind::Meta { bucket: "b", name: name.to_owned() })
+            );
         }
         let chunk = chunks("b", "N1");
-        assert_eq!(place(&chunk), Some(Place::Chunk { bucket: "b", nuid: "N1" }));
+        assert_eq!(subject_kind(&chunk), Some(SubjectKind::Chunk { bucket: "b", nuid: "N1" }));
         for other in ["$O.b", "$O.b.X.y", "$O.b.M.!", "orders.new", "$KV.b.k"] {
-            assert_eq!(place(other), None, "{other}");
+            assert_eq!(subject_kind(other), None, "{other}");
         }
     }
 

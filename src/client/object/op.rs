@@ -8,7 +8,7 @@ use super::{BucketConfig, CHUNK_SIZE, Link, ObjectMeta, name};
 
 /// The kinds of operations on object stores.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Act {
+pub enum OpKind {
     /// Create a bucket.
     Add,
     /// Delete a bucket with all its objects.
@@ -37,7 +37,7 @@ pub enum Act {
 }
 
 words! {
-    Act: "add" Add, "remove" Remove, "status" Status, "seal" Seal, "put" Put, "get" Get, "info" Info,
+    OpKind: "add" Add, "remove" Remove, "status" Status, "seal" Seal, "put" Put, "get" Get, "info" Info,
     "list" List, "watch" Watch, "delete" Delete, "update" Update, "link" Link,
 }
 
@@ -45,7 +45,7 @@ words! {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Op {
     /// The kind of operation.
-    pub act: Act,
+    pub act: OpKind,
     /// The bucket.
     pub bucket: String,
     /// The object.
@@ -86,23 +86,23 @@ as_json! {
 
 impl Op {
     /// Creates an operation on a bucket, for nats-py.
-    pub fn new(act: Act, bucket: &str) -> Self {
+    pub fn new(act: OpKind, bucket: &str) -> Self {
         Self { act, bucket: bucket.to_owned(), ..Self::default() }
     }
 
     /// Creates an operation on an object, for nats-py.
-    pub fn object(act: Act, bucket: &str, name: &str) -> Self {
+    pub fn object(act: OpKind, bucket: &str, name: &str) -> Self {
         Self { name: name.to_owned(), ..Self::new(act, bucket) }
     }
 
     /// Creates an operation that puts an object, for nats-py.
     pub fn put(bucket: &str, name: &str, content: Content) -> Self {
-        Self { content: Some(content), ..Self::object(Act::Put, bucket, name) }
+        Self { content: Some(content), ..Self::object(OpKind::Put, bucket, name) }
     }
 
     /// Returns whether it runs until it is cancelled.
     pub fn is_lasting(&self) -> bool {
-        self.act == Act::Watch
+        self.act == OpKind::Watch
     }
 
     /// Returns the object's name after the operation.
@@ -133,20 +133,27 @@ impl Op {
     pub(in crate::client) fn check(&self) -> Result<(), String> {
         name::check_bucket(&self.bucket)?;
         match self.act {
-            Act::Add => self.config.iter().try_for_each(|config| config.check(self.dialect)),
-            Act::Put | Act::Get | Act::Info | Act::Delete | Act::Update | Act::Link
+            OpKind::Add => self.config.iter().try_for_each(|config| config.check(self.dialect)),
+            OpKind::Put
+            | OpKind::Get
+            | OpKind::Info
+            | OpKind::Delete
+            | OpKind::Update
+            | OpKind::Link
                 if self.name.is_empty() =>
             {
                 Err("name is required".to_owned())
             }
-            Act::Put if self.chunk_size() == 0 => {
+            OpKind::Put if self.chunk_size() == 0 => {
                 Err("a chunk has at least one byte, not 0".to_owned())
             }
-            Act::Put if self.content.as_ref().is_some_and(|content| content.size() > MAX_SIZE) => {
+            OpKind::Put
+                if self.content.as_ref().is_some_and(|content| content.size() > MAX_SIZE) =>
+            {
                 let most = MAX_SIZE >> 20;
                 Err(format!("an object may have {most} MiB here, not more"))
             }
-            Act::Link => match &self.link {
+            OpKind::Link => match &self.link {
                 Some(link) => name::check_bucket(&link.bucket),
                 None => Err("a link stands for an object or a bucket; say which".to_owned()),
             },
@@ -187,14 +194,14 @@ mod tests {
         no_chunk.meta = Some(meta.into());
         let huge = Content::Generated { size: MAX_SIZE + 1, seed: 0 };
         let config = BucketConfig { compression: true, ..BucketConfig::default() };
-        let add = Op { config: Some(config.into()), ..Op::new(Act::Add, "b") };
+        let add = Op { config: Some(config.into()), ..Op::new(OpKind::Add, "b") };
         for (op, said) in [
             (add, "unexpected keyword argument 'compression'"),
-            (Op::new(Act::Status, "a.b"), "object-store name"),
+            (Op::new(OpKind::Status, "a.b"), "object-store name"),
             (Op::put("b", "", Content::default()), "name is required"),
             (no_chunk, "at least one byte"),
             (Op::put("b", "n", huge), "64 MiB"),
-            (Op::object(Act::Link, "b", "n"), "say which"),
+            (Op::object(OpKind::Link, "b", "n"), "say which"),
         ] {
             let why = op.check().expect_err(said);
             assert!(why.contains(said), "{why}");

@@ -9,7 +9,7 @@ use super::ObjectInfo;
 
 /// The result of an operation on an object store.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Done {
+pub enum ObjectResult {
     /// A bucket that was created, changed or requested, as its stream.
     Bucket(Box<StreamInfo>),
     /// An object was put, linked or changed: its meta as the library returns it.
@@ -17,7 +17,7 @@ pub enum Done {
     /// The meta of an object, and the time at which it was stored.
     Info(Box<ObjectInfo>, Time),
     /// An object with its content.
-    Got(Box<Got>),
+    Downloaded(Box<Download>),
     /// All metas with the times at which they were stored, in the order of the stream.
     List(Vec<(ObjectInfo, Time)>),
     /// An object was deleted, or a bucket removed.
@@ -26,7 +26,7 @@ pub enum Done {
 
 /// An object with its content.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Got {
+pub struct Download {
     /// Its meta.
     pub info: ObjectInfo,
     /// The time at which the meta was stored.
@@ -120,13 +120,13 @@ impl ObjectError {
     }
 }
 
-impl Fold for Done {
+impl Fold for ObjectResult {
     fn fold(&self, digest: &mut Digest) {
         digest.variant(self);
         digest.word(match self {
             Self::Bucket(info) => info.state.last_seq,
             Self::Stored(info) | Self::Info(info, _) => info.size,
-            Self::Got(got) => got.info.size,
+            Self::Downloaded(got) => got.info.size,
             Self::List(metas) => metas.len() as u64,
             Self::Gone => 0,
         });

@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::client::behaviour::{Alarm, Behaviour, Doing, Job, Knowledge, KvApp, Tally, Turn};
+use crate::client::behaviour::{
+    Activity, Behaviour, Counters, Job, KvApp, KvAppData, KvAppEvent, ProgramTimer,
+};
 use crate::client::consume::AGAIN;
-use crate::client::kv::{Act, Entry, Got, KvError, Op, Operation};
+use crate::client::kv::{Entry, KvError, KvResult, Op, OpKind, Operation};
 use crate::client::{Call, Context, Note, OpId, Outcome};
 use crate::kernel::Time;
 
@@ -35,19 +37,19 @@ pub(super) struct State {
 }
 
 impl State {
-    pub(super) fn knowledge(&self) -> Knowledge<'_> {
-        Knowledge { values: &self.values, leads: self.leads, seen: self.seen }
+    pub(super) fn kv_data(&self) -> KvAppData<'_> {
+        KvAppData { values: &self.values, leads: self.leads, seen: self.seen }
     }
 
-    pub(super) fn doing(&self, settings: &KvApp, tally: &Tally) -> Doing {
-        if settings.is_done(tally) && self.open.is_none() {
-            return Doing::Done;
+    pub(super) fn activity(&self, settings: &KvApp, counters: &Counters) -> Activity {
+        if settings.is_done(counters) && self.open.is_none() {
+            return Activity::Done;
         }
         if !settings.running {
-            return Doing::Off;
+            return Activity::Off;
         }
         if let Some(why) = &self.problem {
-            return Doing::Preparing { why: Arc::clone(why) };
+            return Activity::Preparing { why: Arc::clone(why) };
         }
         let what = match settings.job {
             Job::Config => match self.values.iter().next() {
@@ -67,7 +69,7 @@ impl State {
                 None => format!("wrote {}", self.wrote),
             },
         };
-        Doing::Says { what: what.into() }
+        Activity::Says { what: what.into() }
     }
 }
 
@@ -101,19 +103,19 @@ impl RunningKvApp<'_> {
     /// Deletes the key of a service or leader that is switched off or reconfigured.
     fn leave(&mut self, cx: &mut Context<'_>, before: &KvApp, leads: Option<(u64, Time)>) {
         let key = before.own_key(self.client.name());
-        let op = Op::key(Act::Delete, &before.bucket, &key);
+        let op = Op::key(OpKind::Delete, &before.bucket, &key);
         match (before.job, leads) {
             (Job::Service, _) => drop(self.client.call(cx, Call::Kv(Box::new(op)), true)),
             (Job::Elector, Some((revision, _))) => {
-                self.turn(cx, Turn::StepsDown, "it is switched off");
+                self.turn(cx, KvAppEvent::StepsDown, "it is switched off");
                 self.client.call(cx, Call::Kv(Box::new(op.revision(revision))), true);
             }
             _ => {}
         }
     }
 
-    fn turn(&mut self, cx: &mut Context<'_>, turn: Turn, text: &str) {
-        let note = cx.note(Note::Turn { turn, text: text.into() });
+    fn turn(&mut self, cx: &mut Context<'_>, turn: KvAppEvent, text: &str) {
+        let note = cx.note(Note::KvAppEvent { turn, text: text.into() });
         cx.because(note);
     }
 
@@ -121,11 +123,11 @@ impl RunningKvApp<'_> {
     fn write_or_watch(&mut self, cx: &mut Context<'_>) {
         let now = cx.now();
         let watches = self.settings.job == Job::Config && self.state.open.is_some();
-        if !self.settings.running || watches || self.settings.is_done(self.tally) {
+        if !self.settings.running || watches || self.settings.is_done(self.counters) {
             return;
         }
         if self.settings.job != Job::Config {
-            self.state.next = Some(self.timers.set(cx, self.settings.every, Alarm::Publish));
+            self.state.next = Some(self.timers.set(cx, self.settings.every, ProgramTimer::Publish));
         }
         // It still waits for the previous answer.
         if self.state.open.is_some() || self.state.seen.is_some() {
@@ -137,7 +139,7 @@ impl RunningKvApp<'_> {
         {
             self.state.leads = None;
             let text = format!("it could not renew for {}", now.since(since));
-            return self.turn(cx, Turn::StepsDown, &text);
+            return self.turn(cx, KvAppEvent::StepsDown, &text);
         }
         let key = self.settings.own_key(self.client.name());
         let op = |act| Op::key(act, &self.settings.bucket, &key);
@@ -148,22 +150,24 @@ impl RunningKvApp<'_> {
                 self.state.is_live = false;
                 Op {
                     keys: vec![self.settings.key.clone()],
-                    ..Op::new(Act::Watch, &self.settings.bucket)
+                    ..Op::new(OpKind::Watch, &self.settings.bucket)
                 }
             }
-            Job::Service => op(Act::Put).value(&self.settings.value),
+            Job::Service => op(OpKind::Put).value(&self.settings.value),
             Job::Elector => match leads {
-                Some((revision, _)) => op(Act::Update).value(self.client.name()).revision(revision),
-                None => op(Act::Create).value(self.client.name()),
+                Some((revision, _)) => {
+                    op(OpKind::Update).value(self.client.name()).revision(revision)
+                }
+                None => op(OpKind::Create).value(self.client.name()),
             },
-            Job::Counter => op(Act::Get),
+            Job::Counter => op(OpKind::Get),
         };
         self.begin(cx, op);
     }
 
     fn begin(&mut self, cx: &mut Context<'_>, op: Op) {
-        if !matches!(op.act, Act::Get | Act::Watch) {
-            self.tally.published += 1;
+        if !matches!(op.act, OpKind::Get | OpKind::Watch) {
+            self.counters.published += 1;
         }
         self.state.open = Some(self.client.call(cx, Call::Kv(Box::new(op)), true));
     }
@@ -184,18 +188,18 @@ impl RunningKvApp<'_> {
                 };
                 self.state.is_live = true;
                 self.state.problem = None;
-                self.turn(cx, Turn::Reloads, &format!("it has {found} to begin with"));
+                self.turn(cx, KvAppEvent::Reloads, &format!("it has {found} to begin with"));
             }
             AppEvent::Ended { op, outcome } if self.state.open == Some(*op) => {
                 self.state.open = None;
                 self.answered(cx, outcome);
             }
-            AppEvent::Alarm(Alarm::Publish | Alarm::Again, number)
+            AppEvent::ProgramTimer(ProgramTimer::Publish | ProgramTimer::Again, number)
                 if Pending::fired(&mut self.state.next, *number) =>
             {
                 self.write_or_watch(cx);
             }
-            AppEvent::Alarm(Alarm::WorkDone, number)
+            AppEvent::ProgramTimer(ProgramTimer::WorkDone, number)
                 if Pending::fired(&mut self.state.thought, *number) =>
             {
                 self.write_next(cx);
@@ -206,7 +210,7 @@ impl RunningKvApp<'_> {
 
     /// Applies a configuration value from the watch.
     fn configure(&mut self, cx: &mut Context<'_>, entry: &Entry, live: bool) {
-        self.tally.received += 1;
+        self.counters.received += 1;
         let text = match entry.operation {
             Operation::Put => {
                 self.state.values.insert(entry.key.clone(), entry.text());
@@ -218,7 +222,7 @@ impl RunningKvApp<'_> {
             }
         };
         if live {
-            self.turn(cx, Turn::Reloads, &text);
+            self.turn(cx, KvAppEvent::Reloads, &text);
         }
     }
 
@@ -228,7 +232,7 @@ impl RunningKvApp<'_> {
         let led = self.state.leads.is_some();
         self.state.problem = None;
         match outcome {
-            Outcome::Kv(Ok(Got::Entry(entry))) => {
+            Outcome::Kv(Ok(KvResult::Entry(entry))) => {
                 let number = entry.text().parse().unwrap_or(0);
                 self.state.seen = Some((number, Some(entry.revision)));
                 self.think(cx);
@@ -239,16 +243,16 @@ impl RunningKvApp<'_> {
                 self.state.seen = Some((0, None));
                 self.think(cx);
             }
-            Outcome::Kv(Ok(Got::Revision(revision))) => {
+            Outcome::Kv(Ok(KvResult::Revision(revision))) => {
                 if self.settings.job == Job::Elector {
                     self.state.leads = Some((*revision, now));
                 }
                 if let Some((number, _)) = self.state.seen.take() {
                     self.state.wrote = number.saturating_add(1);
                 }
-                self.tally.acked += 1;
+                self.counters.acked += 1;
                 if self.settings.job == Job::Elector && !led {
-                    self.turn(cx, Turn::Leads, &format!("its key has revision {revision}"));
+                    self.turn(cx, KvAppEvent::Leads, &format!("its key has revision {revision}"));
                 }
             }
             // After a lost create, the other client's key may not be found yet.
@@ -262,14 +266,14 @@ impl RunningKvApp<'_> {
                 self.state.leads = None;
                 let raced = self.state.seen.take().is_some();
                 if led {
-                    self.turn(cx, Turn::StepsDown, text);
+                    self.turn(cx, KvAppEvent::StepsDown, text);
                 }
                 if raced {
-                    self.tally.refused += 1;
-                    self.turn(cx, Turn::Loses, text);
+                    self.counters.refused += 1;
+                    self.turn(cx, KvAppEvent::Loses, text);
                     // It reads again immediately.
                     let key = self.settings.own_key(self.client.name());
-                    let op = Op::key(Act::Get, &self.settings.bucket, &key);
+                    let op = Op::key(OpKind::Get, &self.settings.bucket, &key);
                     if self.settings.running {
                         self.begin(cx, op);
                     }
@@ -289,9 +293,9 @@ impl RunningKvApp<'_> {
                 if !led {
                     self.state.problem = Some(why.into());
                 }
-                self.tally.unanswered += u64::from(self.settings.job != Job::Config);
+                self.counters.unanswered += u64::from(self.settings.job != Job::Config);
                 if self.settings.job == Job::Config {
-                    self.state.next = Some(self.timers.set(cx, AGAIN, Alarm::Again));
+                    self.state.next = Some(self.timers.set(cx, AGAIN, ProgramTimer::Again));
                 }
             }
         }
@@ -299,7 +303,7 @@ impl RunningKvApp<'_> {
 
     /// Starts the thinking time after reading a number.
     fn think(&mut self, cx: &mut Context<'_>) {
-        self.state.thought = Some(self.timers.set(cx, self.settings.think, Alarm::WorkDone));
+        self.state.thought = Some(self.timers.set(cx, self.settings.think, ProgramTimer::WorkDone));
     }
 
     /// Writes the number after the one it has read.
@@ -310,9 +314,9 @@ impl RunningKvApp<'_> {
             Op::key(act, &self.settings.bucket, &key).value(&number.saturating_add(1).to_string())
         };
         let op = match revision {
-            _ if !self.settings.safe => op(Act::Put),
-            Some(revision) => op(Act::Update).revision(revision),
-            None => op(Act::Create),
+            _ if !self.settings.safe => op(OpKind::Put),
+            Some(revision) => op(OpKind::Update).revision(revision),
+            None => op(OpKind::Create),
         };
         self.begin(cx, op);
     }

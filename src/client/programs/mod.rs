@@ -7,7 +7,7 @@ mod worker;
 
 use std::sync::Arc;
 
-use crate::client::behaviour::{Alarm, Behaviour, Doing, Knowledge, Tally, Task};
+use crate::client::behaviour::{Activity, Behaviour, Counters, KvAppData, ProgramTimer, Task};
 use crate::client::{Client, Context, Note, OpId, Outcome, Timer};
 use crate::kernel::{Span, TimerId};
 use crate::nats::Message;
@@ -24,7 +24,7 @@ pub(in crate::client) enum AppEvent {
     /// One of its watches has delivered all initial values.
     CaughtUp,
     /// A timer fired.
-    Alarm(Alarm, u64),
+    ProgramTimer(ProgramTimer, u64),
 }
 
 /// A behaviour and its state.
@@ -32,7 +32,7 @@ pub(in crate::client) enum AppEvent {
 pub struct Program {
     behaviour: Arc<Behaviour>,
     state: State,
-    tally: Tally,
+    counters: Counters,
     timers: Timers,
     /// The messages it held when it crashed; `None` if it runs.
     lost: Option<Vec<Arc<Task>>>,
@@ -63,7 +63,7 @@ impl Program {
         Self {
             state: State::of(&behaviour),
             behaviour: Arc::new(behaviour),
-            tally: Tally::default(),
+            counters: Counters::default(),
             timers: Timers(0),
             lost: None,
         }
@@ -75,20 +75,20 @@ impl Program {
     }
 
     /// Returns the counts of its actions.
-    pub fn tally(&self) -> &Tally {
-        &self.tally
+    pub fn counters(&self) -> &Counters {
+        &self.counters
     }
 
     /// Returns the data it has read, if it uses a key-value bucket.
-    pub fn knowledge(&self) -> Option<Knowledge<'_>> {
+    pub fn kv_data(&self) -> Option<KvAppData<'_>> {
         match &self.state {
-            State::Kv(state) => Some(state.knowledge()),
+            State::Kv(state) => Some(state.kv_data()),
             _ => None,
         }
     }
 
     /// Returns the messages that a worker holds, the one it is processing first.
-    pub fn in_hand(&self) -> Vec<Arc<Task>> {
+    pub fn held_tasks(&self) -> Vec<Arc<Task>> {
         match &self.state {
             State::Worker(state) => state.tasks(),
             State::Publisher(_) | State::Subscriber(_) | State::Kv(_) => Vec::new(),
@@ -96,17 +96,17 @@ impl Program {
     }
 
     /// Returns its current activity.
-    fn doing(&self) -> Option<Doing> {
+    fn activity(&self) -> Option<Activity> {
         if let Some(tasks) = &self.lost {
-            return Some(Doing::Crashed { tasks: tasks.clone() });
+            return Some(Activity::Crashed { tasks: tasks.clone() });
         }
         Some(match (&self.state, &*self.behaviour) {
             (State::Publisher(state), Behaviour::Publisher(settings)) => {
-                state.doing(settings, &self.tally)
+                state.activity(settings, &self.counters)
             }
-            (State::Worker(state), Behaviour::Worker(settings)) => state.doing(settings),
-            (State::Subscriber(state), Behaviour::Subscriber(settings)) => state.doing(settings),
-            (State::Kv(state), Behaviour::Kv(settings)) => state.doing(settings, &self.tally),
+            (State::Worker(state), Behaviour::Worker(settings)) => state.activity(settings),
+            (State::Subscriber(state), Behaviour::Subscriber(settings)) => state.activity(settings),
+            (State::Kv(state), Behaviour::Kv(settings)) => state.activity(settings, &self.counters),
             _ => return None,
         })
     }
@@ -114,7 +114,7 @@ impl Program {
     /// Resets the state when the process crashes; the behaviour and the counts stay.
     pub(in crate::client) fn crash(&mut self) {
         if self.lost.is_none() {
-            self.lost = Some(self.in_hand());
+            self.lost = Some(self.held_tasks());
         }
         self.state = State::of(&self.behaviour);
     }
@@ -129,22 +129,22 @@ impl Program {
             }
             (self.state, self.lost) = (State::of(&self.behaviour), None);
         }
-        let (tally, timers) = (&mut self.tally, &mut self.timers);
+        let (counters, timers) = (&mut self.counters, &mut self.timers);
         match (&mut self.state, &*self.behaviour) {
             (State::Publisher(state), Behaviour::Publisher(settings)) => {
-                publisher::RunningPublisher { state, settings, client, tally, timers }
+                publisher::RunningPublisher { state, settings, client, counters, timers }
                     .on_event(cx, event);
             }
             (State::Worker(state), Behaviour::Worker(settings)) => {
-                worker::RunningWorker { state, settings, client, tally, timers }
+                worker::RunningWorker { state, settings, client, counters, timers }
                     .on_event(cx, event);
             }
             (State::Subscriber(state), Behaviour::Subscriber(settings)) => {
-                subscriber::RunningSubscriber { state, settings, client, tally, timers }
+                subscriber::RunningSubscriber { state, settings, client, counters, timers }
                     .on_event(cx, event);
             }
             (State::Kv(state), Behaviour::Kv(settings)) => {
-                kv::RunningKvApp { state, settings, client, tally, timers }.on_event(cx, event);
+                kv::RunningKvApp { state, settings, client, counters, timers }.on_event(cx, event);
             }
             _ => {}
         }
@@ -156,20 +156,20 @@ struct Running<'a, State, Settings> {
     state: &'a mut State,
     settings: &'a Settings,
     client: &'a mut Client,
-    tally: &'a mut Tally,
+    counters: &'a mut Counters,
     timers: &'a mut Timers,
 }
 
 impl Client {
     /// Returns its current activity, if it has a behaviour.
-    pub fn doing(&self) -> Option<Doing> {
-        Some(match self.program()?.doing()? {
-            Doing::Idle | Doing::Says { .. } | Doing::Preparing { .. }
+    pub fn activity(&self) -> Option<Activity> {
+        Some(match self.program()?.activity()? {
+            Activity::Idle | Activity::Says { .. } | Activity::Preparing { .. }
                 if self.connection.connected_to().is_none() =>
             {
-                Doing::Preparing { why: "not connected".into() }
+                Activity::Preparing { why: "not connected".into() }
             }
-            doing => doing,
+            activity => activity,
         })
     }
 
@@ -209,7 +209,7 @@ struct Timers(u64);
 
 impl Timers {
     /// Sets a timer. The caller keeps its number: only the last timer of a kind counts.
-    fn set(&mut self, cx: &mut Context<'_>, after: Span, alarm: Alarm) -> Pending {
+    fn set(&mut self, cx: &mut Context<'_>, after: Span, alarm: ProgramTimer) -> Pending {
         self.0 += 1;
         let timer = cx.set_timer(after, Timer::Program(alarm, self.0));
         Pending { number: self.0, timer }

@@ -1,6 +1,6 @@
 //! The program of a publisher: it publishes messages at a steady rate.
 
-use crate::client::behaviour::{Alarm, Doing, Publisher, Tally};
+use crate::client::behaviour::{Activity, Counters, ProgramTimer, Publisher};
 use crate::client::publish::is_error;
 use crate::client::{Call, Context, Draft, OpId, Outcome, template};
 use crate::kernel::{Span, Time};
@@ -27,19 +27,19 @@ pub(super) struct State {
 }
 
 impl State {
-    pub(super) fn doing(&self, settings: &Publisher, tally: &Tally) -> Doing {
+    pub(super) fn activity(&self, settings: &Publisher, counters: &Counters) -> Activity {
         match self.open {
-            Some(_) => Doing::Publishing { count: tally.published },
-            None if !settings.running => Doing::Off,
-            None if self.again.is_none() && settings.is_done(tally) => Doing::Done,
-            None => Doing::Idle,
+            Some(_) => Activity::Publishing { count: counters.published },
+            None if !settings.running => Activity::Off,
+            None if self.again.is_none() && settings.is_done(counters) => Activity::Done,
+            None => Activity::Idle,
         }
     }
 }
 
 impl Publisher {
-    fn is_done(&self, tally: &Tally) -> bool {
-        self.limit.is_some_and(|limit| tally.published >= limit)
+    fn is_done(&self, counters: &Counters) -> bool {
+        self.limit.is_some_and(|limit| counters.published >= limit)
     }
 
     /// Returns whether a message that may have been stored is sent again. With a message id, the stream
@@ -72,19 +72,19 @@ impl RunningPublisher<'_> {
     }
 
     fn publish_after(&mut self, cx: &mut Context<'_>, wait: Span) {
-        self.state.next = Some(self.timers.set(cx, wait, Alarm::Publish));
+        self.state.next = Some(self.timers.set(cx, wait, ProgramTimer::Publish));
     }
 
     pub(super) fn on_event(&mut self, cx: &mut Context<'_>, event: &AppEvent) {
         match event {
             AppEvent::Configured(_) => self.reconfigure(cx),
-            AppEvent::Alarm(Alarm::Publish, number) => {
+            AppEvent::ProgramTimer(ProgramTimer::Publish, number) => {
                 if Pending::fired(&mut self.state.next, *number) {
                     self.publish_next(cx);
                 }
             }
             AppEvent::Ended { op, outcome } => self.published(cx, *op, outcome),
-            AppEvent::Message { .. } | AppEvent::CaughtUp | AppEvent::Alarm(..) => {}
+            AppEvent::Message { .. } | AppEvent::CaughtUp | AppEvent::ProgramTimer(..) => {}
         }
     }
 
@@ -96,12 +96,12 @@ impl RunningPublisher<'_> {
             return;
         }
         let again = self.state.again.take();
-        if again.is_none() && (self.settings.is_done(self.tally) || !self.settings.running) {
+        if again.is_none() && (self.settings.is_done(self.counters) || !self.settings.running) {
             return;
         }
         let message = again.or_else(|| {
-            self.tally.published += 1;
-            self.settings.message(self.client.name(), self.tally.published, cx)
+            self.counters.published += 1;
+            self.settings.message(self.client.name(), self.counters.published, cx)
         });
         // Templates were checked before, so this does not fail.
         let Some(message) = message else { return };
@@ -145,12 +145,12 @@ impl RunningPublisher<'_> {
         match outcome {
             Outcome::Acked { acks, .. } => {
                 if acks.iter().any(is_error) {
-                    self.tally.refused += 1;
+                    self.counters.refused += 1;
                 } else {
-                    self.tally.acked += 1;
+                    self.counters.acked += 1;
                 }
             }
-            Outcome::TimedOut { .. } | Outcome::ConnectionLost => self.tally.unanswered += 1,
+            Outcome::TimedOut { .. } | Outcome::ConnectionLost => self.counters.unanswered += 1,
             _ => {}
         }
         if due {

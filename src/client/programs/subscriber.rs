@@ -1,6 +1,6 @@
 //! The program of a subscriber: it subscribes to subjects, or reads a stream in order.
 
-use crate::client::behaviour::{Alarm, Behaviour, Doing, Source, Subscriber};
+use crate::client::behaviour::{Activity, Behaviour, ProgramTimer, Source, Subscriber};
 use crate::client::consume::AGAIN;
 use crate::client::{Answer, Call, ConsumerDraft, Context, OpId};
 
@@ -15,11 +15,11 @@ pub(super) struct State {
 }
 
 impl State {
-    pub(super) fn doing(&self, settings: &Subscriber) -> Doing {
+    pub(super) fn activity(&self, settings: &Subscriber) -> Activity {
         match (settings.running, self.open) {
-            (false, _) => Doing::Off,
-            (true, Some(_)) => Doing::Idle,
-            (true, None) => Doing::Preparing { why: "trying again".into() },
+            (false, _) => Activity::Off,
+            (true, Some(_)) => Activity::Idle,
+            (true, None) => Activity::Preparing { why: "trying again".into() },
         }
     }
 }
@@ -89,13 +89,13 @@ impl RunningSubscriber<'_> {
         match event {
             AppEvent::Configured(before) => self.reconfigure(cx, before.as_deref()),
             AppEvent::Message { op, .. } if self.state.open == Some(*op) => {
-                self.tally.received += 1
+                self.counters.received += 1
             }
             AppEvent::Ended { op, .. } if self.state.open == Some(*op) => {
                 self.state.open = None;
-                self.state.again = Some(self.timers.set(cx, AGAIN, Alarm::Again));
+                self.state.again = Some(self.timers.set(cx, AGAIN, ProgramTimer::Again));
             }
-            AppEvent::Alarm(Alarm::Again, number)
+            AppEvent::ProgramTimer(ProgramTimer::Again, number)
                 if Pending::fired(&mut self.state.again, *number) =>
             {
                 self.listen(cx);

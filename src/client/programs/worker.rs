@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde_json::Map;
 
-use crate::client::behaviour::{Alarm, Behaviour, Doing, Task, Worker, WorkerMode};
+use crate::client::behaviour::{Activity, Behaviour, ProgramTimer, Task, Worker, WorkerMode};
 use crate::client::consume::{AGAIN, EXISTS, PULL_EXPIRES, PULL_HEARTBEAT};
 use crate::client::{Answer, Call, Context, Note, OpId, Outcome};
 use crate::kernel::Time;
@@ -23,7 +23,7 @@ pub(super) struct State {
     /// The operation that delivers messages: a fetch, or the subscription of a queue group.
     source: Option<OpId>,
     /// The messages it holds; it processes the first.
-    hand: VecDeque<InHand>,
+    hand: VecDeque<HeldMessage>,
     work: Option<Work>,
     still_working: Option<Pending>,
 }
@@ -44,7 +44,7 @@ enum Stage {
 
 /// A message that the worker holds.
 #[derive(Debug, Clone)]
-struct InHand {
+struct HeldMessage {
     task: Arc<Task>,
     /// The reply subject.
     reply: Subject,
@@ -64,9 +64,9 @@ impl State {
         self.hand.iter().map(|in_hand| Arc::clone(&in_hand.task)).collect()
     }
 
-    pub(super) fn doing(&self, settings: &Worker) -> Doing {
+    pub(super) fn activity(&self, settings: &Worker) -> Activity {
         if let (Some(first), Some(work)) = (self.hand.front(), &self.work) {
-            return Doing::Working {
+            return Activity::Working {
                 task: Arc::clone(&first.task),
                 since: work.since,
                 until: work.until,
@@ -74,15 +74,15 @@ impl State {
             };
         }
         if !settings.running {
-            return Doing::Off;
+            return Activity::Off;
         }
         let why = match self.stage {
             _ if self.again.is_some() => "waiting for its consumer",
             Stage::LookingUp(_) => "looking for its consumer",
             Stage::Creating(_) => "creating its consumer",
-            Stage::Unknown | Stage::Found => return Doing::Idle,
+            Stage::Unknown | Stage::Found => return Activity::Idle,
         };
-        Doing::Preparing { why: why.into() }
+        Activity::Preparing { why: why.into() }
     }
 }
 
@@ -141,17 +141,19 @@ impl RunningWorker<'_> {
             AppEvent::CaughtUp => {}
             AppEvent::Message { message, .. } => self.take(cx, message),
             AppEvent::Ended { op, outcome } => self.call_ended(cx, *op, outcome),
-            AppEvent::Alarm(alarm, number) => match alarm {
-                Alarm::Again if Pending::fired(&mut self.state.again, *number) => {
+            AppEvent::ProgramTimer(alarm, number) => match alarm {
+                ProgramTimer::Again if Pending::fired(&mut self.state.again, *number) => {
                     self.take_more(cx);
                 }
-                Alarm::WorkDone => {
+                ProgramTimer::WorkDone => {
                     let work = self.state.work.as_mut();
                     if work.is_some_and(|work| Pending::fired(&mut work.done, *number)) {
                         self.work_done(cx);
                     }
                 }
-                Alarm::StillWorking if Pending::fired(&mut self.state.still_working, *number) => {
+                ProgramTimer::StillWorking
+                    if Pending::fired(&mut self.state.still_working, *number) =>
+                {
                     self.still_working(cx);
                 }
                 _ => {}
@@ -199,14 +201,14 @@ impl RunningWorker<'_> {
     /// Looks up its consumer again after a while.
     fn look_up_later(&mut self, cx: &mut Context<'_>) {
         self.state.stage = Stage::Unknown;
-        self.state.again = Some(self.timers.set(cx, AGAIN, Alarm::Again));
+        self.state.again = Some(self.timers.set(cx, AGAIN, ProgramTimer::Again));
     }
 
     /// Adds a message to those it holds.
     fn take(&mut self, cx: &mut Context<'_>, message: &Message) {
         let (Some(task), Some(reply)) = (Task::of(message), message.reply.clone()) else { return };
-        self.tally.received += 1;
-        self.state.hand.push_back(InHand { task: Arc::new(task), reply });
+        self.counters.received += 1;
+        self.state.hand.push_back(HeldMessage { task: Arc::new(task), reply });
         self.work(cx);
         self.take_more(cx);
     }
@@ -217,9 +219,9 @@ impl RunningWorker<'_> {
         let takes = self.settings.processing;
         let note = cx.note(Note::WorkStarted { task: Arc::clone(&first.task), takes });
         let before = cx.because(note);
-        let done = Some(self.timers.set(cx, takes, Alarm::WorkDone));
+        let done = Some(self.timers.set(cx, takes, ProgramTimer::WorkDone));
         let sign = self.settings.in_progress.filter(|every| *every < takes);
-        let sign = sign.map(|every| self.timers.set(cx, every, Alarm::StillWorking));
+        let sign = sign.map(|every| self.timers.set(cx, every, ProgramTimer::StillWorking));
         let (since, until) = (cx.now(), cx.now() + takes);
         self.state.work = Some(Work { since, until, done });
         self.state.still_working = sign;
@@ -233,7 +235,7 @@ impl RunningWorker<'_> {
         cx.note(Note::StillWorking { task: Arc::clone(&first.task) });
         self.client.connection.answer(cx, reply, Some(&Answer::InProgress));
         if let Some(every) = self.settings.in_progress {
-            self.state.still_working = Some(self.timers.set(cx, every, Alarm::StillWorking));
+            self.state.still_working = Some(self.timers.set(cx, every, ProgramTimer::StillWorking));
         }
     }
 
@@ -244,7 +246,7 @@ impl RunningWorker<'_> {
         if cx.rng().chance(self.settings.crash) {
             let note = cx.note(Note::WorkerCrashes { tasks: self.state.tasks() });
             cx.because(note);
-            self.tally.crashes += 1;
+            self.counters.crashes += 1;
             match self.settings.restart {
                 Some(after) => cx.exit_and_start_again(after),
                 None => cx.exit(),
@@ -258,11 +260,11 @@ impl RunningWorker<'_> {
         } else {
             Answer::Ack
         };
-        let Some(InHand { task, reply }) = self.state.hand.pop_front() else { return };
+        let Some(HeldMessage { task, reply }) = self.state.hand.pop_front() else { return };
         match answer {
-            Answer::Nak { .. } => self.tally.naks += 1,
-            Answer::Term { .. } => self.tally.terminated += 1,
-            Answer::Ack | Answer::InProgress => self.tally.finished += 1,
+            Answer::Nak { .. } => self.counters.naks += 1,
+            Answer::Term { .. } => self.counters.terminated += 1,
+            Answer::Ack | Answer::InProgress => self.counters.finished += 1,
         }
         let note = cx.note(Note::WorkEnded { task, answer: answer.clone() });
         let before = cx.because(note);

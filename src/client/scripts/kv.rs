@@ -1,39 +1,39 @@
 //! The scripts of key-value operations, one for each kind, with the requests of the real clients. Reads and
 //! buckets are here, writes in `kv_writes`.
 
-use crate::client::kv::{Act, Bucket, Entry, Got, KvError, Op, Operation};
-use crate::client::{Call, Deliver, Dialect, Outcome, Reading};
+use crate::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation};
+use crate::client::{Call, Deliver, Dialect, Outcome, ReadOptions};
 use crate::kernel::Span;
 use crate::nats::Message;
 use crate::nats::api::response::{Got as Stored, List, Nothing};
 use crate::nats::api::{ApiError, StreamInfo};
 use crate::nats::json::{self, FromJson};
 
-use super::{Script, Step, Stop, kv_writes as writes};
+use super::{Script, StepResult, Stop, kv_writes as writes};
 
 /// The time after which the server deletes the consumer of a nats-py watch without a subscriber (5 min).
 const INACTIVE: Span = Span::secs(300);
 
 /// Runs the script of an operation.
-pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> Step<Outcome> {
+pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> StepResult<Outcome> {
     script.retries = match op.dialect {
         Dialect::Python => 0,
         Dialect::Go => 2,
     };
     let got = match op.act {
-        Act::Add | Act::Edit => change(op, script),
-        Act::Remove => remove(op, script),
-        Act::Status => status(op, script),
-        Act::Buckets => buckets(script),
-        Act::Get => get(op, script),
-        Act::Keys => keys(op, script),
-        Act::Entries => latest(op, script),
-        Act::History => history(op, script),
-        Act::Watch => watch(op, script),
-        Act::Put | Act::Update => writes::put(op, script),
-        Act::Create => writes::create(op, script),
-        Act::Delete | Act::Purge => writes::delete(op, script),
-        Act::PurgeDeletes => writes::purge_deletes(op, script),
+        OpKind::Add | OpKind::Edit => change(op, script),
+        OpKind::Remove => remove(op, script),
+        OpKind::Status => status(op, script),
+        OpKind::Buckets => buckets(script),
+        OpKind::Get => get(op, script),
+        OpKind::Keys => keys(op, script),
+        OpKind::Entries => latest(op, script),
+        OpKind::History => history(op, script),
+        OpKind::Watch => watch(op, script),
+        OpKind::Put | OpKind::Update => writes::put(op, script),
+        OpKind::Create => writes::create(op, script),
+        OpKind::Delete | OpKind::Purge => writes::delete(op, script),
+        OpKind::PurgeDeletes => writes::purge_deletes(op, script),
     };
     Ok(Outcome::Kv(Ok(got?)))
 }
@@ -42,7 +42,7 @@ pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> Step<Outcome> 
 pub(super) type Result<T> = std::result::Result<T, KvError>;
 
 /// A bucket that the client has looked up.
-pub(super) struct Known {
+pub(super) struct BoundBucket {
     /// True if it supports direct gets, from any replica.
     direct: bool,
     /// The prefix of its keys' subjects for reading …
@@ -62,10 +62,10 @@ pub(super) fn answer<T: FromJson>(message: &Message) -> Result<T> {
 }
 
 /// Looks up a bucket, as `js.key_value` does: an application with nats-py once, the CLI for every command.
-pub(super) fn bind(op: &Op, script: &mut Script<'_>) -> Step<Known> {
+pub(super) fn bind(op: &Op, script: &mut Script<'_>) -> StepResult<BoundBucket> {
     let own = format!("$KV.{}.", op.bucket);
     if let (Dialect::Python, Some(direct)) = (op.dialect, script.known) {
-        return Ok(Known { direct, reads: own.clone(), writes: own });
+        return Ok(BoundBucket { direct, reads: own.clone(), writes: own });
     }
     let info = info(op, script)?;
     let config = &info.config;
@@ -90,10 +90,10 @@ pub(super) fn bind(op: &Op, script: &mut Script<'_>) -> Step<Known> {
             writes = format!("{prefix}.{writes}");
         }
     }
-    Ok(Known { direct, reads, writes })
+    Ok(BoundBucket { direct, reads, writes })
 }
 
-fn info(op: &Op, script: &mut Script<'_>) -> Step<StreamInfo> {
+fn info(op: &Op, script: &mut Script<'_>) -> StepResult<StreamInfo> {
     let info = answer(script.api(&format!("STREAM.INFO.{}", op.stream()), String::new())?);
     Ok(info.map_err(|why| match why {
         KvError::Api(error) if error.err_code == ApiError::STREAM_NOT_FOUND.err_code => {
@@ -105,33 +105,33 @@ fn info(op: &Op, script: &mut Script<'_>) -> Step<StreamInfo> {
 
 /// Creates or changes a bucket. Before that, Go's client requests the account's info; nats-py does so only if
 /// there is a marker TTL.
-fn change(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+fn change(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let plain = Bucket::default();
     let config = op.config.as_deref().unwrap_or(&plain);
     if op.dialect == Dialect::Go || config.marker_ttl.is_some() {
         script.api("INFO", String::new())?;
     }
-    let verb = if op.act == Act::Edit { "UPDATE" } else { "CREATE" };
+    let verb = if op.act == OpKind::Edit { "UPDATE" } else { "CREATE" };
     let body = config.body(&op.bucket, op.act, op.dialect);
     let endpoint = format!("STREAM.{verb}.{}", op.stream());
     let made: StreamInfo = answer(script.api(&endpoint, body)?)?;
     script.learns = Some((op.stream(), made.config.allow_direct));
-    Ok(Got::Bucket(Box::new(made)))
+    Ok(KvResult::Bucket(Box::new(made)))
 }
 
-fn remove(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+fn remove(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let answered = script.api(&format!("STREAM.DELETE.{}", op.stream()), String::new())?;
     answer::<Nothing>(answered)?;
-    Ok(Got::Done)
+    Ok(KvResult::Done)
 }
 
-fn status(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+fn status(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     bind(op, script)?;
-    Ok(Got::Bucket(Box::new(info(op, script)?)))
+    Ok(KvResult::Bucket(Box::new(info(op, script)?)))
 }
 
 /// Lists all buckets, as Go's `KeyValueStores` does.
-fn buckets(script: &mut Script<'_>) -> Step<Got> {
+fn buckets(script: &mut Script<'_>) -> StepResult<KvResult> {
     let mut buckets: Vec<StreamInfo> = Vec::new();
     loop {
         let body = format!(r#"{{"offset":{},"subject":"$KV.*.>"}}"#, buckets.len());
@@ -144,17 +144,17 @@ fn buckets(script: &mut Script<'_>) -> Step<Got> {
         }
     }
     buckets.retain(|info| info.config.name.starts_with("KV_"));
-    Ok(Got::Buckets(buckets))
+    Ok(KvResult::Buckets(buckets))
 }
 
 /// Returns the entry of a key, even if it is a marker: the last one, or that of a revision.
 pub(super) fn entry(
     op: &Op,
     script: &mut Script<'_>,
-    known: &Known,
+    known: &BoundBucket,
     key: &str,
     revision: Option<u64>,
-) -> Step<Result<Entry>> {
+) -> StepResult<Result<Entry>> {
     let (stream, subject) = (op.stream(), format!("{}{key}", known.reads));
     // Both clients treat revision 0 as the last one.
     let revision = revision.filter(|revision| *revision > 0);
@@ -196,11 +196,11 @@ pub(super) fn entry(
     Ok(Ok(Entry { key: key.to_owned(), ..entry }))
 }
 
-fn get(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+fn get(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let known = bind(op, script)?;
     let entry = entry(op, script, &known, &op.key, op.revision)??;
     match entry.operation {
-        Operation::Put => Ok(Got::Entry(entry)),
+        Operation::Put => Ok(KvResult::Entry(entry)),
         Operation::Delete | Operation::Purge => Err(KvError::KeyNotFound.into()),
     }
 }
@@ -208,17 +208,17 @@ fn get(op: &Op, script: &mut Script<'_>) -> Step<Got> {
 /// Returns the call that reads messages of a bucket in order.
 pub(super) fn ordered(
     op: &Op,
-    known: &Known,
+    known: &BoundBucket,
     keys: &[String],
     deliver: Deliver,
-    reading: Reading,
+    reading: ReadOptions,
 ) -> Call {
     let filters = match keys {
         [] => vec![format!("{}>", known.reads)],
         keys => keys.iter().map(|key| format!("{}{key}", known.reads)).collect(),
     };
     let python = op.dialect == Dialect::Python;
-    let how = Reading {
+    let how = ReadOptions {
         dialect: op.dialect,
         infos: if python { reading.infos.max(1) } else { 0 },
         inactive_threshold: python.then_some(INACTIVE),
@@ -241,13 +241,13 @@ pub(super) fn entries(op: &Op, messages: &[Message]) -> Vec<Entry> {
 }
 
 /// Returns the settings of a reader that ends with the last existing message.
-pub(super) fn to_end(headers_only: bool, infos: u32) -> Reading {
-    Reading { headers_only, to_end: true, infos, ..Reading::default() }
+pub(super) fn to_end(headers_only: bool, infos: u32) -> ReadOptions {
+    ReadOptions { headers_only, to_end: true, infos, ..ReadOptions::default() }
 }
 
 /// Lists the keys. nats-py gets all keys and selects those that contain one of the texts; Go's client lets
 /// the server filter by patterns.
-fn keys(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+fn keys(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let known = bind(op, script)?;
     let patterns = if op.dialect == Dialect::Go { op.keys.as_slice() } else { &[] };
     let call = ordered(op, &known, patterns, Deliver::LastPerSubject, to_end(true, 2));
@@ -263,11 +263,11 @@ fn keys(op: &Op, script: &mut Script<'_>) -> Step<Got> {
     if keys.is_empty() && op.dialect == Dialect::Python {
         return Err(KvError::NoKeys.into());
     }
-    Ok(Got::Keys(keys))
+    Ok(KvResult::Keys(keys))
 }
 
 /// Returns the last values of all keys, or of those that match the patterns, read one by one as the CLI does.
-fn latest(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+fn latest(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let known = bind(op, script)?;
     let call = ordered(op, &known, &op.keys, Deliver::LastPerSubject, to_end(true, 2));
     let mut values = Vec::new();
@@ -282,23 +282,23 @@ fn latest(op: &Op, script: &mut Script<'_>) -> Step<Got> {
             Err(why) => return Err(why.into()),
         }
     }
-    Ok(Got::Entries(values))
+    Ok(KvResult::Entries(values))
 }
 
 /// Returns all values of a key.
-fn history(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+fn history(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let known = bind(op, script)?;
     let key = std::slice::from_ref(&op.key);
     let call = ordered(op, &known, key, Deliver::All, to_end(op.meta_only, 1));
     let entries = entries(op, script.read(call)?);
     match (entries.is_empty(), op.dialect) {
-        (false, _) => Ok(Got::Entries(entries)),
+        (false, _) => Ok(KvResult::Entries(entries)),
         (true, Dialect::Python) => Err(KvError::NoKeys.into()),
         (true, Dialect::Go) => Err(KvError::KeyNotFound.into()),
     }
 }
 
-fn watch(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+fn watch(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let known = bind(op, script)?;
     let deliver = match op.revision {
         Some(revision) => Deliver::Sequence(revision),
@@ -306,10 +306,10 @@ fn watch(op: &Op, script: &mut Script<'_>) -> Step<Got> {
         None if op.history => Deliver::All,
         None => Deliver::LastPerSubject,
     };
-    let reading = Reading { headers_only: op.meta_only, ..Reading::default() };
+    let reading = ReadOptions { headers_only: op.meta_only, ..ReadOptions::default() };
     match script.ask(ordered(op, &known, &op.keys, deliver, reading))? {
         // It ends only when it is cancelled.
-        Outcome::Ended { .. } => Ok(Got::Done),
+        Outcome::Ended { .. } => Ok(KvResult::Done),
         other => Stop::over(other.clone()),
     }
 }

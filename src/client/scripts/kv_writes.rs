@@ -1,6 +1,6 @@
 //! The writes to a key: messages to its subject, whose headers tell the kind of change.
 
-use crate::client::kv::{Act, Got, KvError, Op, Operation};
+use crate::client::kv::{KvError, KvResult, Op, OpKind, Operation};
 use crate::client::{Deliver, Dialect, Draft};
 use crate::kernel::Span;
 use crate::nats::LAST_SUBJECT_SEQUENCE;
@@ -8,8 +8,8 @@ use crate::nats::api::response::Nothing;
 use crate::nats::api::{ApiError, PubAck};
 use crate::nats::time::go_duration;
 
-use super::kv::{Known, Result, answer, bind, entries, entry, ordered, to_end};
-use super::{Script, Step};
+use super::kv::{BoundBucket, Result, answer, bind, entries, entry, ordered, to_end};
+use super::{Script, StepResult};
 
 /// The default age from which markers are removed (nats-py, Go: 30 min).
 const OLD: Span = Span::secs(30 * 60);
@@ -34,10 +34,10 @@ fn ttl(op: &Op) -> Option<(String, String)> {
 fn send(
     op: &Op,
     script: &mut Script<'_>,
-    known: &Known,
+    known: &BoundBucket,
     headers: Headers,
     text: &str,
-) -> Step<Result<u64>> {
+) -> StepResult<Result<u64>> {
     let subject = format!("{}{}", known.writes, op.key);
     let message = Draft { subject, reply: None, headers, text: text.to_owned() };
     let PubAck { error, seq, .. } = script.publish(message)?;
@@ -55,19 +55,19 @@ fn is_conflict(error: &ApiError) -> bool {
 }
 
 /// Writes a value; an update requires that the last revision is the expected one.
-pub(super) fn put(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let known = bind(op, script)?;
     let mut headers = Headers::new();
-    if op.act == Act::Update {
+    if op.act == OpKind::Update {
         headers.push(header(LAST_SUBJECT_SEQUENCE, op.revision.unwrap_or(0)));
         headers.extend(ttl(op));
     }
-    Ok(Got::Revision(send(op, script, &known, headers, &op.value)??))
+    Ok(KvResult::Revision(send(op, script, &known, headers, &op.value)??))
 }
 
 /// Writes a value if the key has none. The server only checks that there is no message, so a marker is in the
 /// way: the client reads the marker, and then requires that it is still the last message.
-pub(super) fn create(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+pub(super) fn create(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let known = bind(op, script)?;
     let headers = |last: u64| {
         let mut headers = vec![header(LAST_SUBJECT_SEQUENCE, last)];
@@ -75,14 +75,14 @@ pub(super) fn create(op: &Op, script: &mut Script<'_>) -> Step<Got> {
         headers
     };
     let refusal = match send(op, script, &known, headers(0), &op.value)? {
-        Ok(revision) => return Ok(Got::Revision(revision)),
+        Ok(revision) => return Ok(KvResult::Revision(revision)),
         Err(KvError::WrongLast(error)) => error,
         Err(why) => return Err(why.into()),
     };
     match entry(op, script, &known, &op.key, None)? {
         Ok(entry) if entry.operation != Operation::Put => {
             let headers = headers(entry.revision);
-            Ok(Got::Revision(send(op, script, &known, headers, &op.value)??))
+            Ok(KvResult::Revision(send(op, script, &known, headers, &op.value)??))
         }
         // nats-py reports why the read failed, Go's client always that the key exists.
         Err(why) if op.dialect == Dialect::Python => Err(why.into()),
@@ -91,23 +91,23 @@ pub(super) fn create(op: &Op, script: &mut Script<'_>) -> Step<Got> {
 }
 
 /// Marks a key as deleted; a purge also removes its history.
-pub(super) fn delete(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+pub(super) fn delete(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let known = bind(op, script)?;
     let mut headers = match op.act {
-        Act::Purge => vec![header("KV-Operation", "PURGE"), header("Nats-Rollup", "sub")],
+        OpKind::Purge => vec![header("KV-Operation", "PURGE"), header("Nats-Rollup", "sub")],
         _ => vec![header("KV-Operation", "DEL")],
     };
     // Both clients treat 0 as no condition; nats-py has no condition for a purge.
-    let asked = op.act == Act::Delete || op.dialect == Dialect::Go;
+    let asked = op.act == OpKind::Delete || op.dialect == Dialect::Go;
     if let Some(last) = op.revision.filter(|last| asked && *last > 0) {
         headers.push(header(LAST_SUBJECT_SEQUENCE, last));
     }
-    headers.extend(ttl(op).filter(|_| op.act == Act::Purge));
-    Ok(Got::Revision(send(op, script, &known, headers, "")??))
+    headers.extend(ttl(op).filter(|_| op.act == OpKind::Purge));
+    Ok(KvResult::Revision(send(op, script, &known, headers, "")??))
 }
 
 /// Removes deleted keys: old ones completely, younger ones except for their marker.
-pub(super) fn purge_deletes(op: &Op, script: &mut Script<'_>) -> Step<Got> {
+pub(super) fn purge_deletes(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let known = bind(op, script)?;
     let call = ordered(op, &known, &[], Deliver::LastPerSubject, to_end(false, 1));
     let older_than = op.older_than.unwrap_or(OLD);
@@ -124,5 +124,5 @@ pub(super) fn purge_deletes(op: &Op, script: &mut Script<'_>) -> Step<Got> {
         answer::<Nothing>(answered)?;
         purged += 1;
     }
-    Ok(Got::Purged(purged))
+    Ok(KvResult::Purged(purged))
 }

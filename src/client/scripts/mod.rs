@@ -31,11 +31,11 @@ pub(super) enum Stop {
 }
 
 /// The result of a step of a script.
-pub(super) type Step<T> = Result<T, Stop>;
+pub(super) type StepResult<T> = Result<T, Stop>;
 
 impl Stop {
     /// Ends the whole call with this outcome.
-    pub(super) fn over<T>(outcome: Outcome) -> Step<T> {
+    pub(super) fn over<T>(outcome: Outcome) -> StepResult<T> {
         Err(Self::Over(Box::new(outcome)))
     }
 }
@@ -75,7 +75,7 @@ pub(super) struct Script<'a> {
 
 impl<'a> Script<'a> {
     /// Returns the outcome of the next step. The call is only built if the step is still to be taken.
-    pub(super) fn ask_with(&mut self, call: &mut dyn FnMut() -> Call) -> Step<&'a Outcome> {
+    pub(super) fn ask_with(&mut self, call: &mut dyn FnMut() -> Call) -> StepResult<&'a Outcome> {
         let Some(answer) = self.answers.get(self.used) else {
             return Err(Stop::Ask(Box::new(call())));
         };
@@ -84,7 +84,7 @@ impl<'a> Script<'a> {
     }
 
     /// Returns the outcome of the next step.
-    pub(super) fn ask(&mut self, call: Call) -> Step<&'a Outcome> {
+    pub(super) fn ask(&mut self, call: Call) -> StepResult<&'a Outcome> {
         let mut call = Some(call);
         self.ask_with(&mut || call.take().unwrap_or_default())
     }
@@ -99,7 +99,7 @@ impl<'a> Script<'a> {
 
     /// Returns the answer to a request to the JetStream API, such as `STREAM.INFO.KV_config`; it may be an
     /// error of the API. Without an answer the whole call ends.
-    pub(super) fn api(&mut self, endpoint: &str, body: String) -> Step<&'a Message> {
+    pub(super) fn api(&mut self, endpoint: &str, body: String) -> StepResult<&'a Message> {
         let subject = self.api_subject(endpoint);
         match self.ask(Call::Api { subject, body })? {
             Outcome::Replies(replies) if !replies.is_empty() => Ok(&replies[0]),
@@ -109,7 +109,7 @@ impl<'a> Script<'a> {
 
     /// Publishes to a stream and returns the acknowledgement, which may be an error. Without one the whole
     /// call ends.
-    pub(super) fn publish(&mut self, message: Draft) -> Step<PubAck> {
+    pub(super) fn publish(&mut self, message: Draft) -> StepResult<PubAck> {
         let (count, retries) = (1, self.retries);
         match self.ask(Call::JsPublish { message, count, retries })? {
             Outcome::Acked { acks, .. } => {
@@ -119,9 +119,9 @@ impl<'a> Script<'a> {
         }
     }
 
-    /// Returns all messages that an ordered consumer has now, in order (see [`Reading::to_end`]). If the API
+    /// Returns all messages that an ordered consumer has now, in order (see [`ReadOptions::to_end`]). If the API
     /// refuses to create the consumer, the whole call ends.
-    pub(super) fn read(&mut self, ordered: Call) -> Step<&'a [Message]> {
+    pub(super) fn read(&mut self, ordered: Call) -> StepResult<&'a [Message]> {
         match self.ask(ordered)? {
             Outcome::Fetched { messages, .. } => Ok(messages),
             other => Stop::over(other.clone()),
@@ -227,7 +227,7 @@ impl Client {
     pub(super) fn hash_chunk(&mut self, whole: Option<OpId>, chunk: &[u8]) {
         let record = whole.and_then(|whole| self.ops.get_mut(&whole));
         if let Some(record) = record
-            && matches!(&*record.call, Call::Object(op) if op.act == super::object::Act::Get)
+            && matches!(&*record.call, Call::Object(op) if op.act == super::object::OpKind::Get)
             && let Some(composite) = record.states.composite.as_deref_mut()
         {
             composite.hasher.update(chunk);

@@ -6,9 +6,9 @@
 use serde_json::{Map, Value};
 
 use crate::client::object::{
-    Act, Done, ObjectError, ObjectInfo, ObjectOptions, Op, name, written_time,
+    ObjectError, ObjectInfo, ObjectOptions, ObjectResult, Op, OpKind, name, written_time,
 };
-use crate::client::{Call, Deliver, Delivery, Dialect, Draft, Outcome, Reading};
+use crate::client::{Call, Deliver, Delivery, Dialect, Draft, Outcome, ReadOptions};
 use crate::kernel::{Span, Time};
 use crate::nats::Message;
 use crate::nats::api::response::{Got, Names, decoded};
@@ -16,10 +16,10 @@ use crate::nats::api::{ApiError, Stamp, StreamInfo, to_json_text};
 use crate::nats::json::{self, FromJson};
 use crate::nats::time::parse_rfc3339;
 
-use super::{Script, Step, Stop, object_transfer as transfer};
+use super::{Script, StepResult, Stop, object_transfer as transfer};
 
 /// The result of a part of a script. Its errors are values, so that the caller can continue.
-pub(super) type Part<T> = Step<Result<T, ObjectError>>;
+pub(super) type Part<T> = StepResult<Result<T, ObjectError>>;
 
 /// Returns the body of a request with one field.
 fn body(op: &Op, field: &str, value: &str) -> String {
@@ -29,33 +29,33 @@ fn body(op: &Op, field: &str, value: &str) -> String {
 }
 
 /// Runs the script of an operation.
-pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> Step<Outcome> {
-    if !matches!(op.act, Act::Add | Act::Remove) {
+pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> StepResult<Outcome> {
+    if !matches!(op.act, OpKind::Add | OpKind::Remove) {
         bind(op, script)?;
     }
     let done = match op.act {
-        Act::Add => add(op, script)?,
-        Act::Remove => remove(op, script)?,
-        Act::Status => Done::Bucket(info_of(script, &op.bucket)?),
-        Act::Seal => seal(op, script)?,
-        Act::Put => transfer::put(op, script)?,
-        Act::Get => transfer::get(op, script)?,
-        Act::Info => {
+        OpKind::Add => add(op, script)?,
+        OpKind::Remove => remove(op, script)?,
+        OpKind::Status => ObjectResult::Bucket(info_of(script, &op.bucket)?),
+        OpKind::Seal => seal(op, script)?,
+        OpKind::Put => transfer::put(op, script)?,
+        OpKind::Get => transfer::get(op, script)?,
+        OpKind::Info => {
             let (info, at) = meta(op, script, &op.name, op.show_deleted)??;
-            Done::Info(info.into(), at)
+            ObjectResult::Info(info.into(), at)
         }
-        Act::List => list(op, script)?,
-        Act::Watch => watch(op, script)?,
-        Act::Delete => delete(op, script)?,
-        Act::Update => update(op, script)?,
-        Act::Link => link(op, script)?,
+        OpKind::List => list(op, script)?,
+        OpKind::Watch => watch(op, script)?,
+        OpKind::Delete => delete(op, script)?,
+        OpKind::Update => update(op, script)?,
+        OpKind::Link => link(op, script)?,
     };
     Ok(Outcome::Object(Ok(done)))
 }
 
 /// Looks up the bucket: nats-py once, the CLI for every command.
-fn bind(op: &Op, script: &mut Script<'_>) -> Step<()> {
-    if op.act == Act::Status
+fn bind(op: &Op, script: &mut Script<'_>) -> StepResult<()> {
+    if op.act == OpKind::Status
         || op.bound
         || (op.dialect == Dialect::Python && script.known.is_some())
     {
@@ -80,33 +80,33 @@ pub(super) fn answer<T: FromJson>(reply: &Message) -> Result<T, ObjectError> {
 }
 
 /// Returns the `STREAM.INFO` of a bucket.
-pub(super) fn info_of(script: &mut Script<'_>, bucket: &str) -> Step<Box<StreamInfo>> {
+pub(super) fn info_of(script: &mut Script<'_>, bucket: &str) -> StepResult<Box<StreamInfo>> {
     let reply = script.api(&format!("STREAM.INFO.{}", name::stream(bucket)), String::new())?;
     Ok(Box::new(answer(reply)?))
 }
 
-fn add(op: &Op, script: &mut Script<'_>) -> Step<Done> {
+fn add(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let stream = name::stream(&op.bucket);
     let config = op.config.clone().unwrap_or_default();
     let body = config.stream(&op.bucket, op.dialect);
     let created = answer(script.api(&format!("STREAM.CREATE.{stream}"), body)?)?;
     script.learns = Some((stream, true));
-    Ok(Done::Bucket(created))
+    Ok(ObjectResult::Bucket(created))
 }
 
-fn remove(op: &Op, script: &mut Script<'_>) -> Step<Done> {
+fn remove(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let endpoint = format!("STREAM.DELETE.{}", name::stream(&op.bucket));
     answer::<Value>(script.api(&endpoint, String::new())?)?;
-    Ok(Done::Gone)
+    Ok(ObjectResult::Gone)
 }
 
-fn seal(op: &Op, script: &mut Script<'_>) -> Step<Done> {
+fn seal(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let info = info_of(script, &op.bucket)?;
     let mut config = (*info.config).clone();
     config.metadata.retain(|name, _| !name.starts_with("_nats."));
     config.sealed = true;
     let endpoint = format!("STREAM.UPDATE.{}", name::stream(&op.bucket));
-    Ok(Done::Bucket(answer(script.api(&endpoint, to_json_text(&config))?)?))
+    Ok(ObjectResult::Bucket(answer(script.api(&endpoint, to_json_text(&config))?)?))
 }
 
 /// Returns the meta of an object, and the time at which it was stored.
@@ -148,7 +148,7 @@ fn time(text: &str) -> Option<Time> {
 }
 
 /// Returns the name of the stream with a subject: libraries request it before they subscribe.
-pub(super) fn stream_of(op: &Op, script: &mut Script<'_>, subject: &str) -> Step<String> {
+pub(super) fn stream_of(op: &Op, script: &mut Script<'_>, subject: &str) -> StepResult<String> {
     let names: Names = answer(script.api("STREAM.NAMES", body(op, "subject", subject))?)?;
     let first = names.streams.and_then(|streams| streams.into_iter().next());
     Ok(first.ok_or(ObjectError::NoStream)?)
@@ -162,11 +162,11 @@ pub(super) fn ordered(
     deliver: Deliver,
     to_end: bool,
 ) -> Call {
-    let how = Reading {
+    let how = ReadOptions {
         dialect: op.dialect,
         to_end,
         inactive_threshold: (op.dialect == Dialect::Python).then_some(Span::ZERO),
-        ..Reading::default()
+        ..ReadOptions::default()
     };
     Call::Ordered {
         stream,
@@ -203,13 +203,13 @@ pub(super) fn purge(op: &Op, script: &mut Script<'_>, subject: &str) -> Part<()>
 }
 
 /// Removes all messages of a subject, and ignores errors.
-pub(super) fn purge_quietly(op: &Op, script: &mut Script<'_>, subject: &str) -> Step<()> {
+pub(super) fn purge_quietly(op: &Op, script: &mut Script<'_>, subject: &str) -> StepResult<()> {
     let subject_of_api = script.api_subject(&format!("STREAM.PURGE.{}", name::stream(&op.bucket)));
     let body = body(op, "filter", subject);
     script.ask(Call::Api { subject: subject_of_api, body }).map(|_| ())
 }
 
-fn delete(op: &Op, script: &mut Script<'_>) -> Step<Done> {
+fn delete(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let go = op.dialect == Dialect::Go;
     let (mut info, _) = meta(op, script, &op.name, go)??;
     info.deleted = true;
@@ -225,11 +225,11 @@ fn delete(op: &Op, script: &mut Script<'_>) -> Step<Done> {
     }
     let purged = purge(op, script, &name::chunks(&op.bucket, &info.nuid))?;
     published.and(purged)?;
-    Ok(Done::Gone)
+    Ok(ObjectResult::Gone)
 }
 
 /// Changes the meta of an object. nats-py checks the old name instead of the new one, and so never renames.
-fn update(op: &Op, script: &mut Script<'_>) -> Step<Done> {
+fn update(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let go = op.dialect == Dialect::Go;
     let (mut info, _) = match meta(op, script, &op.name, false)? {
         Ok(found) => found,
@@ -254,10 +254,10 @@ fn update(op: &Op, script: &mut Script<'_>) -> Step<Done> {
     if new != op.name {
         purge(op, script, &name::meta(&op.bucket, &op.name))??;
     }
-    Ok(Done::Stored(info.into()))
+    Ok(ObjectResult::Stored(info.into()))
 }
 
-fn link(op: &Op, script: &mut Script<'_>) -> Step<Done> {
+fn link(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let to = op.link.clone().unwrap_or_default();
     if to.bucket != op.bucket {
         info_of(script, &to.bucket)?;
@@ -286,11 +286,11 @@ fn link(op: &Op, script: &mut Script<'_>) -> Step<Done> {
         ..ObjectInfo::default()
     };
     publish_meta(op, script, &info)??;
-    Ok(Done::Stored(info.into()))
+    Ok(ObjectResult::Stored(info.into()))
 }
 
 /// Starts a list or watch: returns whether there is any meta, and the stream that has them.
-fn metas(op: &Op, script: &mut Script<'_>) -> Step<(bool, String)> {
+fn metas(op: &Op, script: &mut Script<'_>) -> StepResult<(bool, String)> {
     let all = name::metas(&op.bucket);
     let any = match last(op, script, &op.bucket, &all)? {
         Ok(_) => true,
@@ -301,7 +301,7 @@ fn metas(op: &Op, script: &mut Script<'_>) -> Step<(bool, String)> {
 }
 
 /// Lists the objects. Without any meta, nats-py creates a consumer and ends it at once; here none is created.
-fn list(op: &Op, script: &mut Script<'_>) -> Step<Done> {
+fn list(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let (any, stream) = metas(op, script)?;
     if !any {
         return Err(ObjectError::NoObjects.into());
@@ -320,11 +320,15 @@ fn list(op: &Op, script: &mut Script<'_>) -> Step<Done> {
         return Err(ObjectError::Unreadable.into());
     }
     found.retain(|(info, _)| !(info.deleted && op.ignore_deletes));
-    if found.is_empty() { Err(ObjectError::NoObjects.into()) } else { Ok(Done::List(found)) }
+    if found.is_empty() {
+        Err(ObjectError::NoObjects.into())
+    } else {
+        Ok(ObjectResult::List(found))
+    }
 }
 
 /// Watches the metas. [`passes`] filters its messages.
-fn watch(op: &Op, script: &mut Script<'_>) -> Step<Done> {
+fn watch(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let (_, stream) = metas(op, script)?;
     let deliver = match (op.updates, op.history) {
         (true, _) => Deliver::New,

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use crate::client::object::{
-    Done, Got, ObjectError, ObjectInfo, ObjectOptions, Op, name, written_time,
+    Download, ObjectError, ObjectInfo, ObjectOptions, ObjectResult, Op, name, written_time,
 };
 use crate::client::upload::Upload;
 use crate::client::{Call, Deliver, Dialect, Outcome};
@@ -11,7 +11,7 @@ use crate::kernel::Time;
 use crate::nats::api::PubAck;
 
 use super::object::{info_of, meta, meta_message, ordered, purge, purge_quietly, stream_of};
-use super::{Script, Step, Stop};
+use super::{Script, StepResult, Stop};
 
 /// The most links that are followed, as links can form a circle.
 const MOST_LINKS: usize = 16;
@@ -21,7 +21,7 @@ const MOST_LINKS: usize = 16;
 ///
 /// nats.go sends the meta right after the chunks. If a chunk is rejected but the meta is not, the meta stays,
 /// and the chunks of both the old and the new object are lost.
-pub(super) fn put(op: &Op, script: &mut Script<'_>) -> Step<Done> {
+pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let old = match meta(op, script, &op.name, false)? {
         Ok((info, _)) => Some(info),
         Err(ObjectError::NotFound) => None,
@@ -56,7 +56,7 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> Step<Done> {
         let _ = purge(op, script, &name::chunks(&op.bucket, &old.nuid))?;
     }
     let info = described(op, id, now);
-    Ok(Done::Stored(info.into()))
+    Ok(ObjectResult::Stored(info.into()))
 }
 
 /// Returns the meta of the object to put.
@@ -80,7 +80,7 @@ fn described(op: &Op, id: &str, now: Time) -> ObjectInfo {
 }
 
 /// Checks that publishing succeeded. If not, removes the chunks and ends the script.
-fn check(op: &Op, script: &mut Script<'_>, chunks: &str, outcome: &Outcome) -> Step<()> {
+fn check(op: &Op, script: &mut Script<'_>, chunks: &str, outcome: &Outcome) -> StepResult<()> {
     let failed: Stop = match outcome {
         Outcome::Acked { acks, .. } => {
             let refused = acks.iter().find_map(|ack| match PubAck::parse(&ack.payload) {
@@ -99,7 +99,7 @@ fn check(op: &Op, script: &mut Script<'_>, chunks: &str, outcome: &Outcome) -> S
 /// Gets an object: reads its chunks with an ordered consumer, and checks their digest.
 ///
 /// nats-py and nats.go wait forever if no chunk is left; so does this.
-pub(super) fn get(op: &Op, script: &mut Script<'_>) -> Step<Done> {
+pub(super) fn get(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let mut there = op.clone();
     let mut found = meta(&there, script, &op.name, op.show_deleted)?;
     for _ in 0..MOST_LINKS {
@@ -123,7 +123,7 @@ pub(super) fn get(op: &Op, script: &mut Script<'_>) -> Step<Done> {
         return Err(ObjectError::BadMeta.into());
     }
     if info.size == 0 || info.deleted {
-        return Ok(Done::Got(Got { info, at, chunks: Vec::new() }.into()));
+        return Ok(ObjectResult::Downloaded(Download { info, at, chunks: Vec::new() }.into()));
     }
     let subject = name::chunks(&there.bucket, &info.nuid);
     let stream = stream_of(op, script, &subject)?;
@@ -134,6 +134,6 @@ pub(super) fn get(op: &Op, script: &mut Script<'_>) -> Step<Done> {
         Some(expected) if *expected != found => {
             Err(ObjectError::DigestMismatch { expected: expected.clone(), found }.into())
         }
-        _ => Ok(Done::Got(Got { info, at, chunks }.into())),
+        _ => Ok(ObjectResult::Downloaded(Download { info, at, chunks }.into())),
     }
 }

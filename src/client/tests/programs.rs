@@ -29,7 +29,7 @@ fn working(knobs: Worker) -> Bench {
 }
 
 fn is_working_on(bench: &Bench, seq: u64) -> bool {
-    matches!(bench.client().doing(), Some(Doing::Working { task, .. }) if task.seq == seq)
+    matches!(bench.client().activity(), Some(Activity::Working { task, .. }) if task.seq == seq)
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn a_publisher_waits_for_its_acknowledgement() {
     bench.answer(&first, r#"{"stream":"ORDERS","seq":1}"#);
     let second = bench.request();
     assert_eq!(&*second.subject, "orders.eu", "it was due and follows at once");
-    assert_eq!(bench.client().program().expect("it has one").tally().acked, 1);
+    assert_eq!(bench.client().program().expect("it has one").counters().acked, 1);
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn a_publisher_repeats_only_what_is_harmless() {
         // No answer comes.
         bench.run(Span::millis(5_100));
         assert_eq!(&*bench.request().text(), text, "ids: {message_ids}");
-        assert_eq!(bench.client().program().expect("it has one").tally().unanswered, 1);
+        assert_eq!(bench.client().program().expect("it has one").counters().unanswered, 1);
     }
 }
 
@@ -84,9 +84,9 @@ fn a_publisher_keeps_its_pace_and_its_limit() {
     assert_eq!(bench.sent_text().len(), 3);
     bench.run(Span::secs(1));
     assert_eq!(bench.sent_text().len(), 2);
-    assert_eq!(bench.client().doing(), Some(Doing::Done));
+    assert_eq!(bench.client().activity(), Some(Activity::Done));
     bench.behave(publisher(knobs).with_running(false));
-    assert_eq!(bench.client().doing(), Some(Doing::Off));
+    assert_eq!(bench.client().activity(), Some(Activity::Off));
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn a_worker_makes_its_consumer_and_works_off_what_comes() {
              {\"batch\":1,\"expires\":30000000000,\"idle_heartbeat\":15000000000}"
         ]
     );
-    assert_eq!(bench.client().doing(), Some(Doing::Idle));
+    assert_eq!(bench.client().activity(), Some(Activity::Idle));
     bench.deliver("1", 7, 1, 1);
     assert!(is_working_on(&bench, 7));
     assert_eq!(bench.sent_text(), ["UNSUB 1"], "it holds one and asks for no more");
@@ -114,7 +114,7 @@ fn a_worker_makes_its_consumer_and_works_off_what_comes() {
     let sent_text = bench.sent_text();
     assert!(sent_text[0].starts_with("PUB $JS.ACK.S.c.1.7.1.") && sent_text[0].ends_with(" +ACK"));
     assert!(sent_text[2].starts_with("PUB $JS.API.CONSUMER.MSG.NEXT.S.c "), "{sent_text:?}");
-    assert_eq!(bench.client().program().expect("it has one").tally().finished, 1);
+    assert_eq!(bench.client().program().expect("it has one").counters().finished, 1);
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn a_worker_without_leave_to_make_its_consumer_waits_for_it() {
         let request = bench.request();
         assert_eq!(&*request.subject, "$JS.API.CONSUMER.INFO.S.c");
         bench.answer(&request, MISSING);
-        assert!(matches!(bench.client().doing(), Some(Doing::Preparing { .. })));
+        assert!(matches!(bench.client().activity(), Some(Activity::Preparing { .. })));
         bench.run(Span::secs(1));
     }
 }
@@ -136,7 +136,7 @@ fn a_worker_holds_no_more_than_it_may() {
     for seq in 1..=3 {
         bench.deliver("1", seq, seq, 1);
     }
-    assert_eq!(bench.client().program().expect("it has one").in_hand().len(), 3);
+    assert_eq!(bench.client().program().expect("it has one").held_tasks().len(), 3);
     assert_eq!(bench.sent_text(), ["UNSUB 1"]);
     bench.run(Span::millis(1_100));
     assert_eq!(bench.sent_text().len(), 1, "two in hand leave no room for three");
@@ -184,8 +184,8 @@ fn a_worker_crashes_before_its_ack_and_comes_back() {
         bench.sent_text().iter().all(|sent| !sent.starts_with("PUB")),
         "it acknowledged nothing"
     );
-    match bench.client().doing() {
-        Some(Doing::Crashed { tasks }) => assert_eq!(tasks[0].seq, 7),
+    match bench.client().activity() {
+        Some(Activity::Crashed { tasks }) => assert_eq!(tasks[0].seq, 7),
         other => panic!("{other:?}"),
     }
     // Its settings can be changed while it is down.
@@ -193,7 +193,7 @@ fn a_worker_crashes_before_its_ack_and_comes_back() {
     bench.run(Span::secs(2));
     assert_eq!(bench.sim.state(CLIENT), Some(ProcState::Up));
     assert!(bench.sent_text().iter().any(|sent| sent.contains("CONSUMER.INFO.S.c")));
-    assert_eq!(bench.client().program().expect("it has one").tally().crashes, 1);
+    assert_eq!(bench.client().program().expect("it has one").counters().crashes, 1);
 }
 
 #[test]
@@ -201,10 +201,12 @@ fn a_worker_that_is_killed_shows_what_it_had_in_hand() {
     let mut bench = working(knobs());
     bench.deliver("1", 7, 1, 1);
     bench.sim.crash(CLIENT, Loss::Memory);
-    assert!(matches!(bench.client().doing(), Some(Doing::Crashed { tasks }) if tasks[0].seq == 7));
+    assert!(
+        matches!(bench.client().activity(), Some(Activity::Crashed { tasks }) if tasks[0].seq == 7)
+    );
     bench.sim.start(CLIENT);
     bench.deliver_all();
-    assert!(matches!(bench.client().doing(), Some(Doing::Preparing { .. })));
+    assert!(matches!(bench.client().activity(), Some(Activity::Preparing { .. })));
 }
 
 #[test]
@@ -215,7 +217,7 @@ fn a_worker_that_is_switched_off_ends_what_it_has_in_hand() {
     assert_eq!(bench.sent_text(), ["UNSUB 1"]);
     bench.run(Span::secs(1));
     assert!(bench.sent_text()[0].ends_with(" +ACK"));
-    assert_eq!(bench.client().doing(), Some(Doing::Off));
+    assert_eq!(bench.client().activity(), Some(Activity::Off));
 }
 
 #[test]
@@ -224,7 +226,7 @@ fn a_worker_acknowledges_after_a_reconnect() {
     bench.deliver("1", 7, 1, 1);
     bench.sim.cut(CLIENT, SERVER);
     bench.run(Span::secs(2));
-    assert_eq!(bench.client().program().expect("it has one").tally().finished, 1);
+    assert_eq!(bench.client().program().expect("it has one").counters().finished, 1);
     bench.sent();
     bench.sim.heal(CLIENT, SERVER);
     bench.run(Span::secs(1));
@@ -241,7 +243,7 @@ fn a_worker_of_a_queue_group_takes_what_is_pushed() {
     assert_eq!(bench.sent_text(), ["SUB d c 1"]);
     bench.deliver("1", 7, 1, 1);
     bench.deliver("1", 8, 2, 1);
-    assert_eq!(bench.client().program().expect("it has one").in_hand().len(), 2);
+    assert_eq!(bench.client().program().expect("it has one").held_tasks().len(), 2);
     bench.run(Span::secs(2));
     assert_eq!(bench.sent_text().iter().filter(|sent| sent.ends_with(" +ACK")).count(), 2);
 }
@@ -256,7 +258,7 @@ fn a_subscriber_listens_and_changes_what_it_listens_to() {
     bench.behave(listen("a.>"));
     assert_eq!(bench.sent_text(), ["SUB a.> - 1"]);
     bench.send("1", Message::new("a.b", "x"));
-    assert_eq!(bench.client().program().expect("it has one").tally().received, 1);
+    assert_eq!(bench.client().program().expect("it has one").counters().received, 1);
     bench.behave(listen("b.>"));
     assert_eq!(bench.sent_text(), ["UNSUB 1", "SUB b.> - 2"]);
     bench.behave(listen("b.>").with_running(false));

@@ -91,21 +91,21 @@ const JS_PUBLISH: &[Flag] = &[
 ];
 
 const SYNC: Command = Command {
-    script: Some(|run, line| js_publish::publish(run, line, js_publish::Way::Sync)),
+    script: Some(|run, line| js_publish::publish(run, line, js_publish::PublishMode::Sync)),
     args: &[SUBJECT],
     flags: &[PUBLISH, JS_PUBLISH],
     ..Command::new("sync", "Wait for each acknowledgement before the next message", &[])
 };
 
 const ASYNC: Command = Command {
-    script: Some(|run, line| js_publish::publish(run, line, js_publish::Way::Async)),
+    script: Some(|run, line| js_publish::publish(run, line, js_publish::PublishMode::Async)),
     args: &[SUBJECT],
     flags: &[PUBLISH, JS_PUBLISH, &[BATCH]],
     ..Command::new("async", "Publish many messages, then wait for their acknowledgements", &[])
 };
 
 const BATCHED: Command = Command {
-    script: Some(|run, line| js_publish::publish(run, line, js_publish::Way::Batch)),
+    script: Some(|run, line| js_publish::publish(run, line, js_publish::PublishMode::Batch)),
     args: &[SUBJECT],
     flags: &[PUBLISH, JS_PUBLISH, &[BATCH]],
     ..Command::new(

@@ -1,31 +1,31 @@
 //! Operations on key-value buckets and object stores, as command lines.
 
-use crate::client::kv::{Act, Op};
+use crate::client::kv::{Op, OpKind};
 use crate::client::object::{self, Content};
 use crate::kernel::Span;
 use crate::nats::time::go_duration;
 
-use super::words::Words;
+use super::line_builder::LineBuilder;
 
 /// Adds the command of a key-value operation; none if the CLI has no such command.
-pub(super) fn kv(words: &mut Words, op: &Op) -> Option<()> {
+pub(super) fn kv(words: &mut LineBuilder, op: &Op) -> Option<()> {
     let command = match op.act {
-        Act::Add => "add",
-        Act::Edit | Act::Entries => return None,
-        Act::Remove | Act::Delete => "del",
-        Act::Status => "info",
-        Act::Buckets | Act::Keys => "ls",
-        Act::Put => "put",
-        Act::Get => "get",
-        Act::Create => "create",
-        Act::Update => "update",
-        Act::Purge => "purge",
-        Act::PurgeDeletes => "compact",
-        Act::History => "history",
-        Act::Watch => "watch",
+        OpKind::Add => "add",
+        OpKind::Edit | OpKind::Entries => return None,
+        OpKind::Remove | OpKind::Delete => "del",
+        OpKind::Status => "info",
+        OpKind::Buckets | OpKind::Keys => "ls",
+        OpKind::Put => "put",
+        OpKind::Get => "get",
+        OpKind::Create => "create",
+        OpKind::Update => "update",
+        OpKind::Purge => "purge",
+        OpKind::PurgeDeletes => "compact",
+        OpKind::History => "history",
+        OpKind::Watch => "watch",
     };
     words.add("kv").add(command);
-    if op.act != Act::Buckets {
+    if op.act != OpKind::Buckets {
         words.add(&op.bucket);
     }
     if !op.key.is_empty() {
@@ -33,26 +33,26 @@ pub(super) fn kv(words: &mut Words, op: &Op) -> Option<()> {
     }
     let revision = op.revision.map(|revision| revision.to_string());
     match op.act {
-        Act::Put | Act::Create => {
+        OpKind::Put | OpKind::Create => {
             words.add(&op.value);
         }
-        Act::Update => {
+        OpKind::Update => {
             words.add(&op.value).flag("", revision.as_deref());
         }
-        Act::Get => {
+        OpKind::Get => {
             words.flag("--revision", revision.as_deref());
         }
-        Act::Watch | Act::Keys => match op.keys.as_slice() {
+        OpKind::Watch | OpKind::Keys => match op.keys.as_slice() {
             [] => {}
             [key] => {
                 words.add(key);
             }
             _ => return None,
         },
-        Act::Remove | Act::Delete | Act::Purge | Act::PurgeDeletes => {
+        OpKind::Remove | OpKind::Delete | OpKind::Purge | OpKind::PurgeDeletes => {
             words.add("-f");
         }
-        Act::Add => {
+        OpKind::Add => {
             let config = op.config.as_deref().cloned().unwrap_or_default();
             let number = |n: u32| (n != 1).then(|| n.to_string());
             words.flag("--history", number(config.history).as_deref());
@@ -68,41 +68,41 @@ pub(super) fn kv(words: &mut Words, op: &Op) -> Option<()> {
 }
 
 /// Adds the command of an object store operation; none if there is no such command.
-pub(super) fn object(words: &mut Words, op: &object::Op) -> Option<()> {
-    use object::Act;
+pub(super) fn object(words: &mut LineBuilder, op: &object::Op) -> Option<()> {
+    use object::OpKind;
     words.add("object");
     let verb = match op.act {
-        Act::Add => "add",
-        Act::Remove | Act::Delete => "del",
-        Act::Status | Act::Info => "info",
-        Act::Seal => "seal",
-        Act::Put => "put",
-        Act::Get => "get",
-        Act::List => "ls",
-        Act::Watch => "watch",
-        Act::Link => "link",
-        Act::Update => return None,
+        OpKind::Add => "add",
+        OpKind::Remove | OpKind::Delete => "del",
+        OpKind::Status | OpKind::Info => "info",
+        OpKind::Seal => "seal",
+        OpKind::Put => "put",
+        OpKind::Get => "get",
+        OpKind::List => "ls",
+        OpKind::Watch => "watch",
+        OpKind::Link => "link",
+        OpKind::Update => return None,
     };
     words.add(verb).add(&op.bucket);
     if !op.name.is_empty() {
         words.add(&op.name);
     }
     match &op.content {
-        Some(Content::Text(text)) if op.act == Act::Put => {
+        Some(Content::Text(text)) if op.act == OpKind::Put => {
             words.add("--text").add(text);
         }
-        Some(Content::Generated { size, .. }) if op.act == Act::Put => {
+        Some(Content::Generated { size, .. }) if op.act == OpKind::Put => {
             words.add("--size").add(&size.to_string());
         }
         _ => {}
     }
-    if let (Act::Link, Some(to)) = (op.act, &op.link) {
+    if let (OpKind::Link, Some(to)) = (op.act, &op.link) {
         words.add(&to.bucket);
         if !to.name.is_empty() {
             words.add(&to.name);
         }
     }
-    if matches!(op.act, Act::Remove | Act::Delete | Act::Seal | Act::Put) {
+    if matches!(op.act, OpKind::Remove | OpKind::Delete | OpKind::Seal | OpKind::Put) {
         words.add("-f");
     }
     Some(())

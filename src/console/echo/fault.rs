@@ -5,7 +5,7 @@ use crate::nats::time::go_duration;
 use crate::world::faults::Amount;
 use crate::world::{ClientSpec, Fault, Input};
 
-use super::words::Words;
+use super::line_builder::LineBuilder;
 
 /// Returns the line that does the same as an input; none if it is no fault or cannot be typed.
 pub(super) fn fault(input: &Input) -> Option<String> {
@@ -21,7 +21,7 @@ pub(super) fn fault(input: &Input) -> Option<String> {
         Input::AddClient(spec) => return added(spec),
         _ => return None,
     };
-    let mut words = Words(line.to_owned());
+    let mut words = LineBuilder(line.to_owned());
     for name in names {
         words.add(name);
     }
@@ -44,7 +44,7 @@ fn added(spec: &ClientSpec) -> Option<String> {
     let behaviour = spec.behaviour.as_ref()?;
     let usual = Behaviour::of_kind(behaviour.kind()).ok()?;
     let value = |of: &Behaviour, name: &str| of.get(name).ok();
-    let mut words = Words("app add".to_owned());
+    let mut words = LineBuilder("app add".to_owned());
     words.add(behaviour.kind()).add(&spec.name).add("--cluster").add(&spec.cluster);
     for knob in behaviour.knobs() {
         let own = value(behaviour, knob.name)?;
@@ -58,7 +58,7 @@ fn added(spec: &ClientSpec) -> Option<String> {
 
 /// Returns the line that injects a fault.
 fn inject(fault: &Fault) -> String {
-    let mut words = Words("fault".to_owned());
+    let mut words = LineBuilder("fault".to_owned());
     words.add(fault.kind.name);
     for name in &fault.at {
         words.add(name);

@@ -2,7 +2,7 @@
 
 mod bucket;
 mod fault;
-mod words;
+mod line_builder;
 
 use crate::client::{Answer, Call, Deliver};
 use crate::nats::json;
@@ -10,7 +10,7 @@ use crate::world::Input;
 
 use bucket::{kv, object};
 use fault::fault;
-pub(super) use words::Words;
+pub(super) use line_builder::LineBuilder;
 
 /// Returns the line that would do the same as an input, if there is one. It names the client that acts.
 ///
@@ -24,7 +24,7 @@ pub fn echo(input: &Input) -> Option<String> {
 }
 
 fn command(call: &Call) -> Option<String> {
-    let mut words = Words::new();
+    let mut words = LineBuilder::new();
     match call {
         Call::Publish { message, count } => {
             words.add("pub").add(&message.subject).add(&message.text);
@@ -113,7 +113,7 @@ fn command(call: &Call) -> Option<String> {
 
 /// Returns a call to the API as its command if there is a simple one, else as a request.
 fn api(subject: &str, body: &str) -> String {
-    let mut words = Words::new();
+    let mut words = LineBuilder::new();
     let tokens: Vec<&str> =
         subject.strip_prefix("$JS.API.").map(|rest| rest.split('.').collect()).unwrap_or_default();
     match tokens.as_slice() {
@@ -154,7 +154,7 @@ fn api(subject: &str, body: &str) -> String {
 mod tests {
     use super::*;
     use crate::client::Draft;
-    use crate::client::kv::{Act, Op};
+    use crate::client::kv::{Op, OpKind};
     use crate::console::{Change, Parsed, parse};
 
     fn echoed(call: Call) -> Option<String> {
@@ -220,10 +220,12 @@ mod tests {
                 "checkout> nats sub 'orders.*' --stream ORDERS --new",
             ),
             (
-                Call::Kv(Box::new(Op::key(Act::Update, "config", "db").value("a b").revision(3))),
+                Call::Kv(Box::new(
+                    Op::key(OpKind::Update, "config", "db").value("a b").revision(3),
+                )),
                 "checkout> nats kv update config db 'a b' 3",
             ),
-            (Call::Kv(Box::new(Op::new(Act::Add, "config"))), "checkout> nats kv add config"),
+            (Call::Kv(Box::new(Op::new(OpKind::Add, "config"))), "checkout> nats kv add config"),
         ] {
             assert_eq!(echoed(call).as_deref(), Some(line));
             assert!(matches!(parse(line), Ok(Parsed::Run(_))), "{line}: {:?}", parse(line).err());
@@ -238,7 +240,7 @@ mod tests {
             "fault remove checkout",
         ] {
             let Ok(Parsed::Run(read)) = parse(line) else { panic!("{line}") };
-            let Some(Ok(Change::Give(input))) = Change::read(&read) else { panic!("{line}") };
+            let Some(Ok(Change::Input(input))) = Change::read(&read) else { panic!("{line}") };
             assert_eq!(echo(&input).as_deref(), Some(line));
         }
     }

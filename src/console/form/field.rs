@@ -2,7 +2,7 @@
 
 use crate::console::commands::{Flag, Kind};
 use crate::console::complete::known;
-use crate::console::echo::Words;
+use crate::console::echo::LineBuilder;
 use crate::console::facts::Facts;
 use crate::console::format::capitalized;
 use crate::console::parse::check;
@@ -29,12 +29,12 @@ pub struct Field {
     pub is_first: bool,
     /// The setting that the thing has now. Only another value is written.
     pub(super) before: Option<String>,
-    pub(super) place: Place,
+    pub(super) place: FieldKind,
 }
 
 /// The place of a value in the line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum FieldKind {
     /// An argument.
     Argument { required: bool },
     /// A flag.
@@ -61,7 +61,7 @@ pub enum Control {
 impl Field {
     /// Creates a field from its text in a line with holes; nothing if a hole has no value.
     pub(super) fn filled(
-        place: Place,
+        place: FieldKind,
         flag: Flag,
         text: &str,
         fill: &dyn Fn(&str) -> Option<String>,
@@ -85,7 +85,7 @@ impl Field {
     }
 
     /// Creates a field without a value, which is shown on request.
-    pub(super) fn other(place: Place, flag: Flag) -> Self {
+    pub(super) fn other(place: FieldKind, flag: Flag) -> Self {
         let value = if flag.kind == Kind::Toggle { flag.default.to_owned() } else { String::new() };
         let (offered, options, before) = (String::new(), Vec::new(), None);
         Self { flag, value, offered, options, is_fixed: false, is_first: false, before, place }
@@ -94,17 +94,17 @@ impl Field {
     /// Creates a flag with a fixed value.
     pub(super) fn fixed(flag: Flag, value: &str) -> Self {
         let value = value.to_owned();
-        Self { value, is_fixed: true, is_first: true, ..Self::other(Place::Flag, flag) }
+        Self { value, is_fixed: true, is_first: true, ..Self::other(FieldKind::Flag, flag) }
     }
 
     /// Adds the known values. `args` are the arguments of the line.
     pub(super) fn offer(&mut self, args: &[String], facts: &Facts) {
         self.options = match (self.place, self.flag.name) {
             // Copies are often told apart by the place they come from.
-            (Place::Part { of: Kind::Origin, .. }, "transform") => {
+            (FieldKind::Part { of: Kind::Origin, .. }, "transform") => {
                 facts.clusters.iter().map(|cluster| format!("{cluster}.>")).collect()
             }
-            (Place::Part { of: Kind::Origin, .. }, "stream") => {
+            (FieldKind::Part { of: Kind::Origin, .. }, "stream") => {
                 facts.streams.iter().map(|stream| stream.origin.clone()).collect()
             }
             _ => known(self.flag.kind, "", args, facts).into_iter().map(str::to_owned).collect(),
@@ -115,7 +115,7 @@ impl Field {
     }
 
     pub(super) const fn is_argument(&self) -> bool {
-        matches!(self.place, Place::Argument { .. })
+        matches!(self.place, FieldKind::Argument { .. })
     }
 
     /// Returns whether it is the name of a stream, a consumer or the like that the line is about.
@@ -130,15 +130,15 @@ impl Field {
     /// Returns the name of the flag that it belongs to.
     pub(super) const fn flag_name(&self) -> Option<&'static str> {
         match self.place {
-            Place::Argument { .. } => None,
-            Place::Flag => Some(self.flag.name),
-            Place::Part { flag, .. } => Some(flag),
+            FieldKind::Argument { .. } => None,
+            FieldKind::Flag => Some(self.flag.name),
+            FieldKind::Part { flag, .. } => Some(flag),
         }
     }
 
     /// Returns whether it is an argument that says nothing. An empty text may be meant.
     pub(super) fn can_be_left_out(&self) -> bool {
-        let optional = matches!(self.place, Place::Argument { required: false });
+        let optional = matches!(self.place, FieldKind::Argument { required: false });
         optional && self.value.is_empty() && self.flag.kind != Kind::Text
     }
 
@@ -146,8 +146,8 @@ impl Field {
     pub fn label(&self) -> String {
         let name = self.flag.name;
         match self.place {
-            Place::Part { of: Kind::Origin, flag } => capitalized(&format!("{flag} {name}")),
-            Place::Part { .. } => name.to_owned(),
+            FieldKind::Part { of: Kind::Origin, flag } => capitalized(&format!("{flag} {name}")),
+            FieldKind::Part { .. } => name.to_owned(),
             _ => {
                 let words = name.split('-').map(|word| match word {
                     "ttl" => "TTL",
@@ -186,12 +186,12 @@ impl Field {
     /// Returns whether the line makes no sense without it.
     pub fn is_required(&self) -> bool {
         match self.place {
-            Place::Argument { required } => required,
-            Place::Part { of, .. } => {
+            FieldKind::Argument { required } => required,
+            FieldKind::Part { of, .. } => {
                 of == Kind::Origin && self.is_first && self.flag.name == "stream"
             }
             // Such a setting can be changed, but not taken back.
-            Place::Flag => {
+            FieldKind::Flag => {
                 matches!(self.flag.kind, Kind::Number | Kind::OneOf(_))
                     && self.before.as_ref().is_some_and(|before| !before.is_empty())
             }
@@ -223,7 +223,7 @@ impl Field {
     }
 
     /// Writes it as a flag, unless it says nothing new.
-    pub(super) fn write(&self, all: bool, line: &mut Words) {
+    pub(super) fn write(&self, all: bool, line: &mut LineBuilder) {
         let usual = self.before.as_deref().unwrap_or(self.flag.default);
         let (name, is_on) = (self.flag.name, self.value == "true");
         // The value that takes back the setting that there was.

@@ -13,13 +13,13 @@ mod steps;
 mod tests;
 
 use super::commands::{Command, Flag, NATS};
-use super::echo::Words;
+use super::echo::LineBuilder;
 use super::facts::Facts;
 
 pub use field::{Control, Field};
 pub use steps::step;
 
-use field::Place;
+use field::FieldKind;
 
 /// The flags that make sense only to people who type: those for output, confirmation and missing features.
 const FOR_TYPING: &[&str] = &[
@@ -78,7 +78,7 @@ impl Form {
                 None => {
                     let count = fields.iter().filter(|field| field.is_argument()).count();
                     let arg = command.args.get(count)?;
-                    (Place::Argument { required: arg.required }, arg.as_flag(), word)
+                    (FieldKind::Argument { required: arg.required }, arg.as_flag(), word)
                 }
                 Some(flag) => {
                     let (name, value) = flag.split_once('=').unwrap_or((flag, "true"));
@@ -117,10 +117,10 @@ impl Form {
                 continue;
             }
             match flag.kind.parts() {
-                [] => self.fields.push(Field::other(Place::Flag, *flag)),
+                [] => self.fields.push(Field::other(FieldKind::Flag, *flag)),
                 parts => {
                     let part = |part: &Flag| {
-                        Field::other(Place::Part { flag: flag.name, of: flag.kind }, *part)
+                        Field::other(FieldKind::Part { flag: flag.name, of: flag.kind }, *part)
                     };
                     self.fields.extend(parts.iter().map(part));
                 }
@@ -180,7 +180,7 @@ impl Form {
     pub fn line(&self) -> String {
         let is_given = |field: &Field| field.is_argument() && !field.can_be_left_out();
         let given = self.fields.iter().rposition(is_given);
-        let (mut args, mut flags) = (Words(String::new()), Words(String::new()));
+        let (mut args, mut flags) = (LineBuilder(String::new()), LineBuilder(String::new()));
         let mut dashes = "";
         for (n, field) in self.fields.iter().enumerate() {
             match field.flag_name() {
@@ -221,7 +221,11 @@ pub fn filled(text: &str, fill: &dyn Fn(&str) -> Option<String>) -> Option<Strin
 
 /// Finds a flag by its name, which may end with a part of its value. The last result is true if `no-` in front
 /// of the name turns it off.
-fn find(command: &Command, above: &[&'static Command], name: &str) -> Option<(Place, Flag, bool)> {
+fn find(
+    command: &Command,
+    above: &[&'static Command],
+    name: &str,
+) -> Option<(FieldKind, Flag, bool)> {
     let all = || command.flags().chain(above.iter().rev().flat_map(|group| group.flags()));
     let of = |name: &str| all().find(|flag| flag.name == name);
     let (whole, part) = match name.split_once('.') {
@@ -231,10 +235,10 @@ fn find(command: &Command, above: &[&'static Command], name: &str) -> Option<(Pl
     let own = of(whole);
     let flag = own.or_else(|| of(whole.strip_prefix("no-")?))?;
     Some(match part {
-        None => (Place::Flag, *flag, own.is_none()),
+        None => (FieldKind::Flag, *flag, own.is_none()),
         Some(part) => {
             let part = flag.kind.parts().iter().find(|known| known.name == part)?;
-            (Place::Part { flag: flag.name, of: flag.kind }, *part, false)
+            (FieldKind::Part { flag: flag.name, of: flag.kind }, *part, false)
         }
     })
 }

@@ -1,19 +1,19 @@
 //! Flags in the line. Several fields may belong to one: an origin is written as JSON, a header as `name:value`.
 
 use crate::console::commands::Kind;
-use crate::console::echo::Words;
+use crate::console::echo::LineBuilder;
 use crate::nats::json;
 
-use super::field::{Field, Place};
+use super::field::{Field, FieldKind};
 
 /// Writes a flag with the values of all fields that belong to it.
-pub(super) fn write(fields: &[Field], name: &str, line: &mut Words) {
+pub(super) fn write(fields: &[Field], name: &str, line: &mut LineBuilder) {
     let mut whole = Vec::new();
     let mut parts = Vec::new();
     for field in fields.iter().filter(|field| field.flag_name() == Some(name)) {
         match field.place {
-            Place::Part { of, .. } if !field.value.is_empty() => parts.push((of, field)),
-            Place::Flag => whole.push(field),
+            FieldKind::Part { of, .. } if !field.value.is_empty() => parts.push((of, field)),
+            FieldKind::Flag => whole.push(field),
             _ => {}
         }
     }
@@ -34,7 +34,7 @@ pub(super) fn write(fields: &[Field], name: &str, line: &mut Words) {
 }
 
 /// Adds a flag with a value.
-pub(super) fn add(line: &mut Words, name: &str, value: &str) {
+pub(super) fn add(line: &mut LineBuilder, name: &str, value: &str) {
     // A value with a dash in front would be read as a flag.
     if value.starts_with('-') {
         line.add(&format!("--{name}={value}"));

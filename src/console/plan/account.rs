@@ -7,7 +7,7 @@ use crate::console::plan::Invocation;
 use crate::nats::api::AccountLimits;
 use crate::nats::json::as_json;
 
-use super::{Done, Run};
+use super::{Run, ScriptResult};
 
 /// The part of the API's answer that is shown.
 #[derive(Debug, Default)]
@@ -26,7 +26,7 @@ as_json! {
 }
 
 /// `nats account info`
-pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let told: Result<Account, String> = run.api("INFO", "")?;
     let mut block = Columns::new("Account Information".to_owned());
     let known = |name| line.text(name).unwrap_or_default();
@@ -46,11 +46,11 @@ pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> Done {
     if let Ok(account) = &told {
         usage(&mut block, account, &payload);
     }
-    run.say_all(block.lines());
+    run.print_all(block.lines());
     if let Err(why) = told {
-        run.say("");
-        run.say("JetStream Account Information:");
-        run.say("");
+        run.print("");
+        run.print("JetStream Account Information:");
+        run.print("");
         return Err(run.fail(format!("could not obtain account information: {why}")));
     }
     Ok(())

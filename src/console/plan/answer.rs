@@ -3,10 +3,10 @@
 use crate::client::{Answer, Call, OpId};
 use crate::console::plan::Invocation;
 
-use super::{Done, Run};
+use super::{Run, ScriptResult};
 
 /// `answer`
-pub(crate) fn answer(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn answer(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let number = |flag: &str| line.number(flag).and_then(|n| u64::try_from(n).ok());
     let (Some(op), Some(seq)) = (number("@op"), number("@seq")) else {
         let stop = run.fail("there is no message to answer");
@@ -21,7 +21,7 @@ pub(crate) fn answer(run: &mut Run<'_>, line: &Invocation) -> Done {
     };
     let payload = answer.payload();
     run.ask(Call::Answer { op: OpId(op), message: number("@number"), answer, wait: false })?;
-    run.say(format!("Answered message {seq} with {payload}"));
+    run.print(format!("Answered message {seq} with {payload}"));
     run.hint(format!("An answer is a message to {}", line.text("@reply").unwrap_or_default()));
     Ok(())
 }

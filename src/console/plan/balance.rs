@@ -11,32 +11,32 @@ use crate::nats::api::{ClusterInfo, Placement};
 use crate::nats::json::as_json;
 
 use super::cluster::step_down_body;
-use super::{Done, Run, consumer, stream_find};
+use super::{Run, ScriptResult, consumer, stream_find};
 
 /// `nats stream cluster balance`
-pub(crate) fn streams(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn streams(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let found = stream_find::matching(run, line)?;
     if found.is_empty() {
         return Ok(());
     }
     let groups = found.into_iter().map(|info| (info.config.name.clone(), info.cluster)).collect();
     let moved = balance(run, groups, "stream", "STREAM.LEADER.STEPDOWN", "balance streams:")?;
-    run.say(format!("Balanced {moved} streams."));
+    run.print(format!("Balanced {moved} streams."));
     Ok(())
 }
 
 /// `nats consumer cluster balance`
-pub(crate) fn consumers(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn consumers(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let (stream, found) = consumer::list::matching(run, line)?;
     if found.is_empty() {
-        run.say(format!("No consumers on {stream}"));
+        run.print(format!("No consumers on {stream}"));
         return Ok(());
     }
     let groups = found.into_iter().map(|info| (info.name, info.cluster)).collect();
     let endpoint = format!("CONSUMER.LEADER.STEPDOWN.{stream}");
     let doing = format!("balance consumers on {stream} -");
     let moved = balance(run, groups, "consumer", &endpoint, &doing)?;
-    run.say(format!("Balanced {moved} consumers on {stream}"));
+    run.print(format!("Balanced {moved} consumers on {stream}"));
     Ok(())
 }
 
@@ -57,7 +57,7 @@ fn balance(
     what: &str,
     endpoint: &str,
     doing: &str,
-) -> Done<u64> {
+) -> ScriptResult<u64> {
     understands_preferences(run, doing)?;
     entities.sort_by(|a, b| a.0.cmp(&b.0));
     let mut clusters: BTreeMap<&str, BTreeMap<&str, Peer<'_>>> = BTreeMap::new();
@@ -130,8 +130,8 @@ fn relieve(
     run: &mut Run<'_>,
     peers: &mut BTreeMap<&str, Peer<'_>>,
     from: &str,
-    ask: &dyn Fn(&mut Run<'_>, &str, &str) -> Done<bool>,
-) -> Done<u64> {
+    ask: &dyn Fn(&mut Run<'_>, &str, &str) -> ScriptResult<bool>,
+) -> ScriptResult<u64> {
     let Some(peer) = peers.get(from).filter(|peer| peer.offset > 0) else { return Ok(0) };
     let (leads, mut above) = (peer.leads.clone(), peer.offset);
     run.log(run.at(), format!("Rebalancing server '{from}' with offset of {above}"));
@@ -167,7 +167,7 @@ fn share(leads: usize, servers: usize) -> usize {
 }
 
 /// Checks that the servers support a preferred leader, as the CLI does first.
-fn understands_preferences(run: &mut Run<'_>, doing: &str) -> Done {
+fn understands_preferences(run: &mut Run<'_>, doing: &str) -> ScriptResult {
     #[derive(Default)]
     struct Api {
         level: u64,

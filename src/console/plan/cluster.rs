@@ -10,14 +10,14 @@ use crate::nats::time::go_duration;
 
 use super::show::stream;
 use super::stream::{info, pick};
-use super::{Done, Run};
+use super::{Run, ScriptResult};
 
 /// The number of checks for a new leader, and the pause before each, as in the CLI.
 const TRIES: usize = 10;
 const PAUSE: Span = Span::millis(500);
 
 /// `nats stream cluster step-down`
-pub(crate) fn step_down(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn step_down(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let mut last = pick(run, line, "could not load Stream")?;
     let name = last.config.name.clone();
     let group = last.cluster.clone().unwrap_or_default();
@@ -54,13 +54,13 @@ pub(crate) fn step_down(run: &mut Run<'_>, line: &Invocation) -> Done {
             run.fail(format!("stream {} did not elect a new leader in time", quoted(&name)))
         );
     }
-    run.say("");
-    run.say_all(stream(&last, false));
+    run.print("");
+    run.print_all(stream(&last, false));
     Ok(())
 }
 
 /// `nats stream cluster peer-remove`
-pub(crate) fn peer_remove(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn peer_remove(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let found = pick(run, line, "could not load Stream")?;
     let name = &found.config.name;
     let replicas = found.cluster.as_ref().map_or(0, |group| group.replicas.len());
@@ -107,8 +107,8 @@ pub(super) fn watch_election(
     old: &str,
     tries: usize,
     of: &str,
-    mut look: impl FnMut(&mut Run<'_>) -> Done<Result<String, String>>,
-) -> Done<bool> {
+    mut look: impl FnMut(&mut Run<'_>) -> ScriptResult<Result<String, String>>,
+) -> ScriptResult<bool> {
     let began = run.at();
     for _ in 0..tries {
         run.pause(PAUSE);

@@ -9,14 +9,14 @@ use crate::nats::json::{ToJson, text, to_value};
 use super::Run;
 
 /// Prints the changes that an edit would make, and returns whether there are any.
-pub(super) fn tell_differences(run: &mut Run<'_>, old: &dyn ToJson, new: &dyn ToJson) -> bool {
+pub(super) fn print_differences(run: &mut Run<'_>, old: &dyn ToJson, new: &dyn ToJson) -> bool {
     let differences = differences(old, new);
     if differences.is_empty() {
-        run.say("No difference in configuration");
+        run.print("No difference in configuration");
         return false;
     }
-    run.say("Differences (-old +new):");
-    run.say_all(differences);
+    run.print("Differences (-old +new):");
+    run.print_all(differences);
     true
 }
 

@@ -5,14 +5,14 @@ use crate::console::plan::Invocation;
 use crate::kernel::Time;
 use crate::nats::Message;
 
-use super::subscribe::{end, untold};
-use super::{Done, OpView, Run, advisory};
+use super::subscribe::{dropped_count, end};
+use super::{OpView, Run, ScriptResult, advisory};
 
 const ADVISORIES: &str = "$JS.EVENT.ADVISORY.>";
 const METRICS: &str = "$JS.EVENT.METRIC.>";
 
 /// `nats events`
-pub(crate) fn events(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn events(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let json = line.on("json");
     let others = line.all("subjects");
     let all = line.on("all");
@@ -33,7 +33,7 @@ pub(crate) fn events(run: &mut Run<'_>, line: &Invocation) -> Done {
     for (what, subject) in subjects {
         let view = run.op(Call::Subscribe { subject, queue: None, max: None })?;
         if !json {
-            run.say(what);
+            run.print(what);
         }
         views.push(view);
     }
@@ -41,7 +41,7 @@ pub(crate) fn events(run: &mut Run<'_>, line: &Invocation) -> Done {
         run.hint("Connection events need the system account, which is not simulated.");
     }
     for view in &views {
-        untold(run, view);
+        dropped_count(run, view);
     }
     let mut received: Vec<(Time, &Message)> =
         views.iter().flat_map(|view| view.received.iter().copied()).collect();
@@ -50,29 +50,29 @@ pub(crate) fn events(run: &mut Run<'_>, line: &Invocation) -> Done {
     for (_, message) in received {
         let text = message.text();
         if filter.as_ref().is_none_or(|part| text.to_ascii_lowercase().contains(part)) {
-            tell(run, line, &text);
+            print_event(run, line, &text);
         }
     }
     views.iter().try_for_each(|view| end(run, view))
 }
 
-fn tell(run: &mut Run<'_>, line: &Invocation, text: &str) {
+fn print_event(run: &mut Run<'_>, line: &Invocation, text: &str) {
     if line.on("json") {
-        run.say(text);
+        run.print(text);
         return;
     }
     let short = line.on("short").then(|| advisory::compact(text.as_bytes()).map(|line| vec![line]));
     match short.unwrap_or_else(|| advisory::extended(text.as_bytes())) {
         Some(lines) => {
             if !line.on("short") {
-                run.say("");
+                run.print("");
             }
-            run.say_all(lines);
+            run.print_all(lines);
         }
         None => {
-            run.say("Event error: unknown event schema");
-            run.say("");
-            run.say_all(text.lines().map(|line| format!("          {line}")));
+            run.print("Event error: unknown event schema");
+            run.print("");
+            run.print_all(text.lines().map(|line| format!("          {line}")));
         }
     }
 }

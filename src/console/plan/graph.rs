@@ -7,7 +7,7 @@ use crate::kernel::{Span, Time};
 use crate::nats::json::as_json;
 
 use super::run::decode;
-use super::{Done, Run, consumer, stream};
+use super::{Run, ScriptResult, consumer, stream};
 
 /// The interval between the CLI's requests.
 const TICK: Span = Span::secs(1);
@@ -18,7 +18,7 @@ const MOST: usize = 300;
 
 /// The part of a stream's or consumer's info that is drawn.
 #[derive(Default)]
-struct Told {
+struct InfoSample {
     state: State,
     num_pending: u64,
     num_ack_pending: u64,
@@ -40,7 +40,7 @@ struct Sequence {
     consumer_seq: u64,
 }
 
-as_json! { read Told; state, num_pending, num_ack_pending, delivered, ack_floor }
+as_json! { read InfoSample; state, num_pending, num_ack_pending, delivered, ack_floor }
 as_json! { read State; messages, first_seq, last_seq }
 as_json! { read Sequence; consumer_seq }
 
@@ -49,38 +49,50 @@ as_json! { read Sequence; consumer_seq }
 struct Chart {
     caption: &'static str,
     rate: bool,
-    number: fn(&Told) -> u64,
+    number: fn(&InfoSample) -> u64,
 }
 
 const STREAM: &[Chart] = &[
-    Chart { caption: "Messages Stored", rate: false, number: |told| told.state.messages },
-    Chart { caption: "Messages Removed / second", rate: true, number: |told| told.state.first_seq },
-    Chart { caption: "Messages Stored / second", rate: true, number: |told| told.state.last_seq },
+    Chart { caption: "Messages Stored", rate: false, number: |sample| sample.state.messages },
+    Chart {
+        caption: "Messages Removed / second",
+        rate: true,
+        number: |sample| sample.state.first_seq,
+    },
+    Chart {
+        caption: "Messages Stored / second",
+        rate: true,
+        number: |sample| sample.state.last_seq,
+    },
 ];
 
 const CONSUMER: &[Chart] = &[
-    Chart { caption: "Messages Pending", rate: false, number: |told| told.num_pending },
-    Chart { caption: "Messages Waiting for Ack", rate: false, number: |told| told.num_ack_pending },
+    Chart { caption: "Messages Pending", rate: false, number: |sample| sample.num_pending },
+    Chart {
+        caption: "Messages Waiting for Ack",
+        rate: false,
+        number: |sample| sample.num_ack_pending,
+    },
     Chart {
         caption: "Messages Acknowledged / second",
         rate: true,
-        number: |told| told.ack_floor.consumer_seq,
+        number: |sample| sample.ack_floor.consumer_seq,
     },
     Chart {
         caption: "Messages Delivered / second",
         rate: true,
-        number: |told| told.delivered.consumer_seq,
+        number: |sample| sample.delivered.consumer_seq,
     },
 ];
 
 /// `nats stream graph`
-pub(crate) fn of_stream(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn of_stream(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let name = stream::pick(run, line, "could not load Stream")?.config.name.clone();
     follow(run, &format!("STREAM.INFO.{name}"), &format!("Stream Statistics for {name}"), STREAM, 6)
 }
 
 /// `nats consumer graph`
-pub(crate) fn of_consumer(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn of_consumer(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let info = consumer::pick(run, line)?;
     let (stream, name) = (&info.stream_name, &info.name);
     let title = format!("Consumer Statistics for {stream} > {name}");
@@ -88,11 +100,17 @@ pub(crate) fn of_consumer(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// Requests the info every second until it is interrupted, and draws it.
-fn follow(run: &mut Run<'_>, endpoint: &str, title: &str, charts: &[Chart], height: usize) -> Done {
-    let told: Result<Told, String> = run.api(endpoint, "")?;
-    let told = run.check("", told)?;
+fn follow(
+    run: &mut Run<'_>,
+    endpoint: &str,
+    title: &str,
+    charts: &[Chart],
+    height: usize,
+) -> ScriptResult {
+    let sample: Result<InfoSample, String> = run.api(endpoint, "")?;
+    let sample = run.check("", sample)?;
     let mut tick = run.at();
-    let mut last = Some((told, tick));
+    let mut last = Some((sample, tick));
     let mut drawn = vec![vec![0; WIDTH]; charts.len()];
     run.goes_on();
     let (mut ended, mut full) = (Ok(()), false);
@@ -116,22 +134,22 @@ fn follow(run: &mut Run<'_>, endpoint: &str, title: &str, charts: &[Chart], heig
         }
         // The CLI also continues if there is no answer.
         let Outcome::Replies(replies) = outcome else { continue };
-        let Some(Ok(told)) = replies.first().map(decode::<Told>) else { continue };
+        let Some(Ok(sample)) = replies.first().map(decode::<InfoSample>) else { continue };
         let now = run.at();
         if let Some((before, then)) = &last {
             for (chart, values) in charts.iter().zip(&mut drawn) {
-                let (number, since) = ((chart.number)(&told), (chart.number)(before));
+                let (number, since) = ((chart.number)(&sample), (chart.number)(before));
                 values.remove(0);
                 values.push(if chart.rate { rate(number, since, *then, now) } else { number });
             }
         }
-        last = Some((told, now));
+        last = Some((sample, now));
     }
-    run.say(title);
+    run.print(title);
     for (chart_of, values) in charts.iter().zip(&drawn) {
         let unit = if chart_of.rate { Unit::Hundredths } else { Unit::Whole };
-        run.say("");
-        run.say_all(chart(chart_of.caption, unit, values, height));
+        run.print("");
+        run.print_all(chart(chart_of.caption, unit, values, height));
     }
     if full {
         run.hint(format!("Stopped after {MOST} updates. Type the command again to continue."));

@@ -8,10 +8,10 @@ use crate::console::format::parse_bytes;
 use crate::kernel::Span;
 use crate::nats::time::parse_duration;
 
-use super::{Done, Run, Verb};
+use super::{Run, ScriptResult, Verb};
 
 /// The script of a command.
-pub(crate) type Script = fn(&mut Run<'_>, &Invocation) -> Done;
+pub(crate) type Script = fn(&mut Run<'_>, &Invocation) -> ScriptResult;
 
 /// A command with its arguments and flags.
 #[derive(Debug, Clone)]

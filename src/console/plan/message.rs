@@ -7,14 +7,14 @@ use super::Run;
 /// Prints a body followed by two blank lines, as the CLI does; `nil body` if it is empty.
 pub(super) fn body(run: &mut Run<'_>, text: &str) {
     if text.is_empty() {
-        run.say("nil body");
-        run.say("");
+        run.print("nil body");
+        run.print("");
         return;
     }
-    run.say_all(text.trim_end_matches('\n').split('\n').map(str::to_owned));
-    run.say("");
+    run.print_all(text.trim_end_matches('\n').split('\n').map(str::to_owned));
+    run.print("");
     if !text.ends_with('\n') {
-        run.say("");
+        run.print("");
     }
 }
 
@@ -22,13 +22,13 @@ pub(super) fn body(run: &mut Run<'_>, text: &str) {
 pub(super) fn received(run: &mut Run<'_>, message: &Message, headers_only: bool) {
     let headers = header_lines(message.headers.as_ref());
     if !headers.is_empty() {
-        run.say_all(headers);
-        run.say("");
+        run.print_all(headers);
+        run.print("");
     }
     if !headers_only {
         let text = message.text();
-        run.say_all(text.trim_end_matches('\n').split('\n').map(str::to_owned));
-        run.say("");
+        run.print_all(text.trim_end_matches('\n').split('\n').map(str::to_owned));
+        run.print("");
     }
 }
 

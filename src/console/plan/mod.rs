@@ -35,12 +35,12 @@ pub use trace::TRACES;
 pub use verb::Verb;
 
 pub(crate) use invocation::{Script, patterns};
-pub(crate) use run::{Done, OpView, Run, Stop, trouble};
+pub(crate) use run::{OpView, Run, ScriptResult, Stop, describe_failure};
 
 #[cfg(test)]
 mod tests;
 
 /// Runs the script of a command. Some have none: their output is complete when they are typed.
-pub(crate) fn run(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn run(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     line.script.map_or(Ok(()), |script| script(run, line))
 }

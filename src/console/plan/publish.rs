@@ -9,8 +9,8 @@ use crate::nats::api::PubAck;
 use crate::nats::time::go_duration;
 
 use super::message::{body, header_lines};
-use super::run::trouble;
-use super::{Done, OpView, Run};
+use super::run::describe_failure;
+use super::{OpView, Run, ScriptResult};
 
 /// The number of messages above which the CLI shows a progress bar instead of a line for each.
 const LINES: u32 = 20;
@@ -18,10 +18,10 @@ const LINES: u32 = 20;
 const TIMEOUT: Span = Span::secs(5);
 
 /// `nats pub`
-pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let (message, count) = (draft(line), count(line));
     let quiet = line.on("quiet");
-    let tell = |run: &mut Run<'_>, at: Time, n: u32| {
+    let print = |run: &mut Run<'_>, at: Time, n: u32| {
         if !quiet && count <= LINES {
             let numbered = numbered(&message, n.into());
             let (size, subject) = (numbered.text.len(), quoted(&numbered.subject));
@@ -31,9 +31,9 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> Done {
     if !line.on("jetstream") {
         let outcome = run.ask(Call::Publish { message: message.clone(), count })?;
         let Outcome::Sent { .. } = outcome else {
-            return Err(run.fail(trouble(outcome)));
+            return Err(run.fail(describe_failure(outcome)));
         };
-        (1..=count).for_each(|n| tell(run, run.at(), n));
+        (1..=count).for_each(|n| print(run, run.at(), n));
         return bar(run, quiet, u64::from(count), count);
     }
     // The CLI sends each message once; only applications' clients retry.
@@ -44,10 +44,10 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> Done {
         Some(Outcome::TimedOut { replies, .. }) => replies,
         _ => &[],
     };
-    tell(run, view.started, 1);
+    print(run, view.started, 1);
     for (n, ack) in (1..=count).zip(acks) {
         if n > 1 {
-            tell(run, ended, n);
+            print(run, ended, n);
         }
         let Some(ack) = PubAck::parse(&ack.payload) else {
             return Err(run.fail("invalid pub ack"));
@@ -76,11 +76,11 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> Done {
         Some(Outcome::Acked { .. }) => bar(run, quiet, acked, count),
         Some(outcome) => {
             if acked > 0 && acked < u64::from(count) {
-                tell(run, ended, u32::try_from(acked + 1).unwrap_or(count));
+                print(run, ended, u32::try_from(acked + 1).unwrap_or(count));
             }
             let why = match outcome {
                 Outcome::TimedOut { .. } => "nats: timeout".to_owned(),
-                other => trouble(other),
+                other => describe_failure(other),
             };
             Err(run.fail(why))
         }
@@ -88,15 +88,15 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// Prints a line in place of the progress bar.
-fn bar(run: &mut Run<'_>, quiet: bool, done: u64, count: u32) -> Done {
+fn bar(run: &mut Run<'_>, quiet: bool, done: u64, count: u32) -> ScriptResult {
     if !quiet && count > LINES {
-        run.say(format!("Published {} messages", comma(done.into())));
+        run.print(format!("Published {} messages", comma(done.into())));
     }
     Ok(())
 }
 
 /// `nats request`
-pub(crate) fn request(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn request(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let raw = line.on("raw");
     let timeout = line.span("timeout").unwrap_or(TIMEOUT);
     let wanted = line.number("replies").unwrap_or(1);
@@ -131,7 +131,7 @@ pub(crate) fn request(run: &mut Run<'_>, line: &Invocation) -> Done {
                 run.log(view.ended.unwrap_or(view.started), "No responders are available");
                 return Ok(());
             }
-            Some(other) => return Err(run.fail(trouble(other))),
+            Some(other) => return Err(run.fail(describe_failure(other))),
         }
         run.pass(view);
     }

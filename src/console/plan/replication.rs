@@ -19,7 +19,7 @@ const HEADERS: [&str; 8] = [
 ];
 
 /// Prints the table, if any of the streams is a mirror or has sources.
-pub(super) fn tell(run: &mut Run<'_>, streams: &[StreamInfo], raw: bool) {
+pub(super) fn print_report(run: &mut Run<'_>, streams: &[StreamInfo], raw: bool) {
     let mut table = Table::new("Replication Report", &HEADERS);
     let mut some = false;
     for info in streams {
@@ -30,8 +30,8 @@ pub(super) fn tell(run: &mut Run<'_>, streams: &[StreamInfo], raw: bool) {
         }
     }
     if some {
-        run.say("");
-        run.say_all(table.lines());
+        run.print("");
+        run.print_all(table.lines());
     }
 }
 

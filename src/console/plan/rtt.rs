@@ -7,11 +7,11 @@ use crate::nats::api::to_json_text;
 use crate::nats::json::as_json;
 use crate::nats::time::go_duration;
 
-use super::run::trouble;
-use super::{Done, Run, Stop};
+use super::run::describe_failure;
+use super::{Run, ScriptResult, Stop};
 
 /// `nats rtt`
-pub(crate) fn rtt(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn rtt(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     struct Measured<'a> {
         url: &'a str,
         rtt: u64,
@@ -30,7 +30,7 @@ pub(crate) fn rtt(run: &mut Run<'_>, line: &Invocation) -> Done {
                 run.pass(view);
                 all += run.at().since(view.started).as_nanos();
             }
-            Some(other) => return Err(run.fail(format!("rtt failed: {}", trouble(other)))),
+            Some(other) => return Err(run.fail(format!("rtt failed: {}", describe_failure(other)))),
         }
     }
     let mean = all / times;
@@ -38,11 +38,11 @@ pub(crate) fn rtt(run: &mut Run<'_>, line: &Invocation) -> Done {
     let url = format!("nats://{}:{}", known("@server"), known("@port"));
     if line.on("json") {
         let measured = [Measured { url: &url, rtt: mean }];
-        run.say_all(pretty_json(&to_json_text(&measured)));
+        run.print_all(pretty_json(&to_json_text(&measured)));
     } else {
-        run.say(format!("{url}:"));
-        run.say("");
-        run.say(format!("   {url}: {}", go_duration(mean)));
+        run.print(format!("{url}:"));
+        run.print("");
+        run.print(format!("   {url}: {}", go_duration(mean)));
     }
     Ok(())
 }

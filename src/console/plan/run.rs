@@ -28,7 +28,7 @@ pub(crate) enum Stop {
 }
 
 /// The result of a step of a script.
-pub(crate) type Done<T = ()> = Result<T, Stop>;
+pub(crate) type ScriptResult<T = ()> = Result<T, Stop>;
 
 /// An operation as a script sees it.
 #[derive(Debug, Clone)]
@@ -141,18 +141,18 @@ impl<'a> Run<'a> {
     }
 
     /// Prints a line.
-    pub(crate) fn say(&mut self, text: impl Into<String>) {
+    pub(crate) fn print(&mut self, text: impl Into<String>) {
         self.lines.push(Line::plain(text));
     }
 
     /// Prints lines.
-    pub(crate) fn say_all(&mut self, lines: impl IntoIterator<Item = String>) {
+    pub(crate) fn print_all(&mut self, lines: impl IntoIterator<Item = String>) {
         self.lines.extend(lines.into_iter().map(Line::plain));
     }
 
     /// Prints a line as in the CLI's log, with the time in front.
     pub(crate) fn log(&mut self, at: Time, text: impl AsRef<str>) {
-        self.say(format!("{} {}", clock(at), text.as_ref()).trim_end());
+        self.print(format!("{} {}", clock(at), text.as_ref()).trim_end());
     }
 
     /// Prints a remark of this console.
@@ -167,7 +167,7 @@ impl<'a> Run<'a> {
     }
 
     /// Returns the value of a result, or prints its error after `what`.
-    pub(crate) fn check<T>(&mut self, what: &str, result: Result<T, String>) -> Done<T> {
+    pub(crate) fn check<T>(&mut self, what: &str, result: Result<T, String>) -> ScriptResult<T> {
         result.map_err(|why| match what {
             "" => self.fail(why),
             what => self.fail(format!("{what}: {why}")),
@@ -180,7 +180,7 @@ impl<'a> Run<'a> {
     }
 
     /// Runs the next operation; it may not have an outcome yet.
-    pub(crate) fn op(&mut self, call: Call) -> Done<&'a OpView<'a>> {
+    pub(crate) fn op(&mut self, call: Call) -> ScriptResult<&'a OpView<'a>> {
         let Some(view) = self.ops.get(self.used) else {
             return Err(Stop::Ask(Box::new(call.in_domain(self.domain)), self.at));
         };
@@ -189,7 +189,7 @@ impl<'a> Run<'a> {
     }
 
     /// Runs the next operation and returns its outcome.
-    pub(crate) fn ask(&mut self, call: Call) -> Done<&'a Outcome> {
+    pub(crate) fn ask(&mut self, call: Call) -> ScriptResult<&'a Outcome> {
         let view = self.op(call)?;
         let outcome = view.outcome.ok_or(Stop::Waiting)?;
         self.pass(view);
@@ -206,7 +206,7 @@ impl<'a> Run<'a> {
         &mut self,
         endpoint: &str,
         body: impl Into<String>,
-    ) -> Done<Result<T, String>> {
+    ) -> ScriptResult<Result<T, String>> {
         Ok(match self.request(endpoint, body)? {
             Outcome::Replies(replies) => match replies.first() {
                 Some(reply) => decode(reply),
@@ -216,13 +216,17 @@ impl<'a> Run<'a> {
                 if let (Outcome::NoResponders, Some(domain)) = (other, self.domain) {
                     self.hint(format!("The JetStream domain {domain} does not answer."));
                 }
-                Err(trouble(other))
+                Err(describe_failure(other))
             }
         })
     }
 
     /// Calls the JetStream API and returns the outcome.
-    pub(crate) fn request(&mut self, endpoint: &str, body: impl Into<String>) -> Done<&'a Outcome> {
+    pub(crate) fn request(
+        &mut self,
+        endpoint: &str,
+        body: impl Into<String>,
+    ) -> ScriptResult<&'a Outcome> {
         let subject = match self.domain {
             Some(domain) => format!("$JS.{domain}.API.{endpoint}"),
             None => format!("$JS.API.{endpoint}"),
@@ -254,7 +258,7 @@ fn answer(reply: &Message) -> Result<Value, String> {
 }
 
 /// Returns the CLI's text for an outcome that is no answer: the errors of Go's client.
-pub(crate) fn trouble(outcome: &Outcome) -> String {
+pub(crate) fn describe_failure(outcome: &Outcome) -> String {
     match outcome {
         Outcome::NoResponders => "nats: no responders available for request".to_owned(),
         Outcome::TimedOut { .. } => "context deadline exceeded".to_owned(),

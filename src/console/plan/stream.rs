@@ -5,13 +5,13 @@ use crate::console::suggest::nearest;
 use crate::nats::api::StreamInfo;
 use crate::nats::api::response::Names;
 
-use super::{Done, Run};
+use super::{Run, ScriptResult};
 
 /// Returns the info of the stream named by a line.
 ///
 /// As the real CLI does, it first requests that info; if this fails, it lists all streams to find out whether
 /// the stream is missing or could not answer. `what` is the command's error in the latter case.
-pub(super) fn pick(run: &mut Run<'_>, line: &Invocation, what: &str) -> Done<StreamInfo> {
+pub(super) fn pick(run: &mut Run<'_>, line: &Invocation, what: &str) -> ScriptResult<StreamInfo> {
     let name = line.arg(0).unwrap_or_default();
     pick_named(run, name, "could not pick a Stream to operate on", what)
 }
@@ -22,7 +22,7 @@ pub(super) fn pick_named(
     name: &str,
     pick: &str,
     what: &str,
-) -> Done<StreamInfo> {
+) -> ScriptResult<StreamInfo> {
     if !name.is_empty()
         && let Ok(info) = info(run, name)?
     {
@@ -50,7 +50,7 @@ pub(super) fn pick_named(
 }
 
 /// Requests the info of a stream.
-pub(super) fn info(run: &mut Run<'_>, name: &str) -> Done<Result<StreamInfo, String>> {
+pub(super) fn info(run: &mut Run<'_>, name: &str) -> ScriptResult<Result<StreamInfo, String>> {
     // A name with other characters would change the request's subject; the CLI rejects it, too.
     if !is_token(name) {
         return Ok(Err(format!(
@@ -68,7 +68,7 @@ pub(super) fn is_token(name: &str) -> bool {
 }
 
 /// Fails unless the line has `--force`: this console cannot ask for confirmation.
-pub(super) fn confirm(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(super) fn confirm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if line.on("force") {
         return Ok(());
     }

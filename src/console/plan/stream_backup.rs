@@ -8,18 +8,18 @@ use crate::console::plan::Invocation;
 use crate::jetstream::backup::s2;
 use crate::nats::time::go_duration;
 
-use super::run::trouble;
+use super::run::describe_failure;
 use super::show;
 use super::stream::{info, pick};
-use super::{Done, Run, Stop};
+use super::{Run, ScriptResult, Stop};
 
 /// `nats stream backup`
-pub(crate) fn backup(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn backup(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let stream = pick(run, line, "could not load Stream")?;
     let name = &stream.config.name;
     let directory = line.arg(1).unwrap_or_default();
     let size = |flag| line.bytes(flag).and_then(|size| u64::try_from(size).ok());
-    run.say(format!(
+    run.print(format!(
         "Starting backup of Stream {} with {}",
         quoted(name),
         ibytes(stream.state.bytes)
@@ -35,15 +35,15 @@ pub(crate) fn backup(run: &mut Run<'_>, line: &Invocation) -> Done {
     match view.outcome {
         None => return Err(Stop::Waiting),
         Some(Outcome::Replies(_)) => run.pass(view),
-        Some(other) => return Err(run.fail(trouble(other))),
+        Some(other) => return Err(run.fail(describe_failure(other))),
     }
     let chunks: Vec<&[u8]> = view.received.iter().map(|(_, chunk)| &chunk.payload[..]).collect();
     let bytes: usize = chunks.iter().map(|chunk| chunk.len()).sum();
     // For a very large backup, not all chunks are remembered.
     let plain = s2::unpack(&chunks.concat()).map_or(bytes, |plain| plain.len());
     let took = run.at().since(view.started).as_nanos();
-    run.say("");
-    run.say(format!(
+    run.print("");
+    run.print(format!(
         "Received {} compressed data in {} chunks for stream {} in {}, {} uncompressed",
         ibytes(bytes as u64),
         comma(view.received_total.into()),
@@ -56,7 +56,7 @@ pub(crate) fn backup(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats stream restore`
-pub(crate) fn restore(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn restore(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let directory = line.arg(0).unwrap_or_default();
     let Some(name) = line.text("@stream") else {
         let stop = run.fail(format!("path '{directory}' does not exist"));
@@ -82,19 +82,23 @@ pub(crate) fn restore(run: &mut Run<'_>, line: &Invocation) -> Done {
         placement.insert("tags".to_owned(), Value::from(tags.to_vec()));
         change.insert("placement".to_owned(), Value::Object(placement));
     }
-    run.say(format!("Starting restore of Stream {} from file {}", quoted(name), quoted(directory)));
+    run.print(format!(
+        "Starting restore of Stream {} from file {}",
+        quoted(name),
+        quoted(directory)
+    ));
     let view = run.op(Call::Restore { directory: directory.to_owned(), change, domain: None })?;
     match view.outcome {
         None => return Err(Stop::Waiting),
         Some(Outcome::Replies(_)) => run.pass(view),
-        Some(other) => return Err(run.fail(format!("restore failed: {}", trouble(other)))),
+        Some(other) => return Err(run.fail(format!("restore failed: {}", describe_failure(other)))),
     }
     let took = run.at().since(view.started).as_millis();
-    run.say("");
-    run.say(format!("Restored stream {} in {}s", quoted(name), (took + 500) / 1000));
-    run.say("");
+    run.print("");
+    run.print(format!("Restored stream {} in {}s", quoted(name), (took + 500) / 1000));
+    run.print("");
     let told = info(run, name)?;
     let stream = run.check("could not request Stream info", told)?;
-    run.say_all(show::stream(&stream, false));
+    run.print_all(show::stream(&stream, false));
     Ok(())
 }

@@ -7,12 +7,12 @@ use crate::nats::api::{StreamConfig, StreamInfo, to_json_text};
 use crate::nats::json::as_json;
 
 use super::config::{apply, defaults};
-use super::differences::tell_differences;
+use super::differences::print_differences;
 use super::stream::{confirm, info, is_token, pick};
-use super::{Done, Run, show};
+use super::{Run, ScriptResult, show};
 
 /// `nats stream add`
-pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let Some(name) = line.arg(0) else {
         let stop = run.fail("invalid input: cannot prompt for user input without a terminal");
         run.hint("Give the stream a name: `nats stream add ORDERS --subjects 'orders.>'`");
@@ -26,7 +26,7 @@ pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats stream copy`
-pub(crate) fn copy(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn copy(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let source = pick(run, line, "could not request Stream configuration")?;
     let mut config = StreamConfig::clone(&source.config);
     config.metadata.retain(|name, _| !name.starts_with("_nats."));
@@ -35,7 +35,7 @@ pub(crate) fn copy(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// Creates a stream with a configuration, changed according to the flags, and shows it.
-fn create(run: &mut Run<'_>, line: &Invocation, mut config: StreamConfig) -> Done {
+fn create(run: &mut Run<'_>, line: &Invocation, mut config: StreamConfig) -> ScriptResult {
     if !is_token(&config.name) {
         let quoted = crate::console::format::quoted(&config.name);
         return Err(
@@ -49,15 +49,15 @@ fn create(run: &mut Run<'_>, line: &Invocation, mut config: StreamConfig) -> Don
         run.api(&format!("STREAM.CREATE.{name}"), to_json_text(&config))?;
     let created = run.check("could not create Stream", created)?;
     if !line.on("json") {
-        run.say(format!("Stream {name} was created"));
-        run.say("");
+        run.print(format!("Stream {name} was created"));
+        run.print("");
     }
-    tell(run, line, &created, false);
+    print_info(run, line, &created, false);
     Ok(())
 }
 
 /// `nats stream edit`
-pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let stream = pick(run, line, "could not request Stream configuration")?;
     let name = stream.config.name.as_str();
     let mut old = StreamConfig::clone(&stream.config);
@@ -65,7 +65,7 @@ pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> Done {
     let mut new = old.clone();
     let applied = apply(&mut new, line);
     run.check(&format!("could not create new configuration for Stream {name}"), applied)?;
-    if !tell_differences(run, &old, &new) || line.on("dry-run") {
+    if !print_differences(run, &old, &new) || line.on("dry-run") {
         return Ok(());
     }
     confirm(run, line)?;
@@ -73,7 +73,7 @@ pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats stream seal`
-pub(crate) fn seal(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn seal(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let stream = pick(run, line, "could not seal Stream")?;
     confirm(run, line)?;
     let mut config = StreamConfig::clone(&stream.config);
@@ -85,12 +85,12 @@ pub(crate) fn seal(run: &mut Run<'_>, line: &Invocation) -> Done {
     run.check("could not seal Stream", sealed)?;
     let now = info(run, &name)?;
     let now = run.check("", now)?;
-    tell(run, line, &now, false);
+    print_info(run, line, &now, false);
     Ok(())
 }
 
 /// `nats stream rm`
-pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if !line.on("force") {
         pick(run, line, "could not remove Stream")?;
         return confirm(run, line);
@@ -105,7 +105,7 @@ pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats stream purge`
-pub(crate) fn purge(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn purge(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     struct Body<'a> {
         seq: Option<i64>,
         filter: Option<&'a str>,
@@ -124,16 +124,16 @@ pub(crate) fn purge(run: &mut Run<'_>, line: &Invocation) -> Done {
     let body = if all { String::new() } else { to_json_text(&body) };
     let purged: Result<Purged, String> = run.api(&format!("STREAM.PURGE.{name}"), body)?;
     let purged = run.check("could not purge Stream", purged)?.purged;
-    run.say(format!("Purged {purged} messages from {name}"));
-    run.say("");
+    run.print(format!("Purged {purged} messages from {name}"));
+    run.print("");
     let now = info(run, name)?;
     let now = run.check("", now)?;
-    tell(run, line, &now, true);
+    print_info(run, line, &now, true);
     Ok(())
 }
 
 /// `nats stream rmm`
-pub(crate) fn rmm(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn rmm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     struct Body {
         seq: u64,
     }
@@ -158,24 +158,24 @@ pub(crate) fn rmm(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// Sends a new configuration and shows the updated stream.
-fn update(run: &mut Run<'_>, line: &Invocation, name: &str, config: &StreamConfig) -> Done {
+fn update(run: &mut Run<'_>, line: &Invocation, name: &str, config: &StreamConfig) -> ScriptResult {
     let updated: Result<StreamInfo, String> =
         run.api(&format!("STREAM.UPDATE.{name}"), to_json_text(config))?;
     run.check(&format!("could not edit Stream {name}"), updated)?;
     let now = info(run, name)?;
     let now = run.check("", now)?;
     if !line.on("json") {
-        run.say(format!("Stream {name} was updated"));
-        run.say("");
+        run.print(format!("Stream {name} was updated"));
+        run.print("");
     }
-    tell(run, line, &now, false);
+    print_info(run, line, &now, false);
     Ok(())
 }
 
-fn tell(run: &mut Run<'_>, line: &Invocation, info: &StreamInfo, state_only: bool) {
+fn print_info(run: &mut Run<'_>, line: &Invocation, info: &StreamInfo, state_only: bool) {
     if line.on("json") {
-        run.say_all(pretty_json(&to_json_text(info)));
+        run.print_all(pretty_json(&to_json_text(info)));
     } else {
-        run.say_all(show::stream(info, state_only));
+        run.print_all(show::stream(info, state_only));
     }
 }

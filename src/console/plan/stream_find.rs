@@ -9,26 +9,26 @@ use crate::nats::json::as_json;
 
 use super::stream::{confirm, pick};
 use super::stream_list::{all, table};
-use super::{Done, Run};
+use super::{Run, ScriptResult};
 
 /// `nats stream find`
-pub(crate) fn find(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn find(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let found = matching(run, line)?;
     if line.on("names") {
-        run.say_all(found.iter().map(|info| info.config.name.clone()));
+        run.print_all(found.iter().map(|info| info.config.name.clone()));
         return Ok(());
     }
     if found.is_empty() {
-        run.say("No Streams matched");
+        run.print("No Streams matched");
         return Ok(());
     }
     let lines = table("Streams".to_owned(), &found, run.at());
-    run.say_all(lines);
+    run.print_all(lines);
     Ok(())
 }
 
 /// Returns the streams that match the flags.
-pub(super) fn matching(run: &mut Run<'_>, line: &Invocation) -> Done<Vec<StreamInfo>> {
+pub(super) fn matching(run: &mut Run<'_>, line: &Invocation) -> ScriptResult<Vec<StreamInfo>> {
     let mut found = all(run, line.text("subject").unwrap_or_default())?;
     found.retain(|info| matches(info, line) != line.on("invert"));
     Ok(found)
@@ -62,7 +62,7 @@ fn matches(info: &StreamInfo, line: &Invocation) -> bool {
 }
 
 /// `nats stream gaps`
-pub(crate) fn gaps(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn gaps(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     struct Body {
         deleted_details: bool,
     }
@@ -77,15 +77,15 @@ pub(crate) fn gaps(run: &mut Run<'_>, line: &Invocation) -> Done {
     let deleted = run.check("could not load Stream", told)?.state.deleted;
     if deleted.is_empty() {
         if line.on("json") {
-            run.say("{}");
+            run.print("{}");
         }
-        run.say(format!("No deleted messages in {name}"));
+        run.print(format!("No deleted messages in {name}"));
         return Ok(());
     }
     confirm(run, line)?;
     let gaps = runs(&deleted);
     if line.on("json") {
-        run.say_all(pretty_json(&to_json_text(&gaps)));
+        run.print_all(pretty_json(&to_json_text(&gaps)));
         return Ok(());
     }
     let (count, total) = (gaps.len() as u64, deleted.len() as u64);
@@ -99,7 +99,7 @@ pub(crate) fn gaps(run: &mut Run<'_>, line: &Invocation) -> Done {
         ]);
     }
     table.footer(vec!["".into(), "".into(), comma(total.into()).into()]);
-    run.say_all(table.lines());
+    run.print_all(table.lines());
     Ok(())
 }
 

@@ -13,7 +13,7 @@ use crate::nats::api::{ClusterInfo, StreamInfo, to_json_text};
 
 use super::show::{ago, date, storage};
 use super::stream::pick;
-use super::{Done, Run};
+use super::{Run, ScriptResult};
 
 /// The body of a request for a list.
 struct ListBody<'a> {
@@ -27,27 +27,27 @@ as_json! {
 }
 
 /// `nats stream ls`
-pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let subject = line.text("subject").unwrap_or_default();
     if line.on("names") {
         let names: Result<Names, String> =
             run.api("STREAM.NAMES", to_json_text(&ListBody { offset: 0, subject }))?;
         let names = run.check("", names)?.streams.unwrap_or_default();
         if line.on("json") {
-            run.say_all(pretty_json(&to_json_text(&names)));
+            run.print_all(pretty_json(&to_json_text(&names)));
         } else {
-            run.say_all(names);
+            run.print_all(names);
         }
         return Ok(());
     }
     let streams = all(run, subject)?;
     if line.on("json") {
         let names: Vec<&str> = streams.iter().map(|s| s.config.name.as_str()).collect();
-        run.say_all(pretty_json(&to_json_text(&names)));
+        run.print_all(pretty_json(&to_json_text(&names)));
         return Ok(());
     }
     if streams.is_empty() {
-        run.say("No Streams defined");
+        run.print("No Streams defined");
         return Ok(());
     }
     let title = match subject {
@@ -55,7 +55,7 @@ pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> Done {
         subject => format!("Streams matching {subject}"),
     };
     let lines = table(title, &streams, run.at());
-    run.say_all(lines);
+    run.print_all(lines);
     Ok(())
 }
 
@@ -77,15 +77,15 @@ pub(super) fn table(title: String, streams: &[StreamInfo], now: Time) -> Vec<Str
 }
 
 /// `nats stream report`
-pub(crate) fn report(run: &mut Run<'_>, line: &Invocation) -> Done {
-    run.say("Obtaining Stream stats");
-    run.say("");
+pub(crate) fn report(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    run.print("Obtaining Stream stats");
+    run.print("");
     let mut streams = all(run, line.text("subject").unwrap_or_default())?;
     if let Some(name) = line.text("cluster") {
         streams.retain(|info| info.cluster.as_ref().is_some_and(|cluster| cluster.name == name));
     }
     if streams.is_empty() {
-        run.say("No Streams defined");
+        run.print("No Streams defined");
         return Ok(());
     }
     // They are already sorted by size.
@@ -140,16 +140,16 @@ pub(crate) fn report(run: &mut Run<'_>, line: &Invocation) -> Done {
         ]);
         leaders.count(info.cluster.as_ref());
     }
-    run.say_all(table.lines());
-    super::replication::tell(run, &streams, raw);
+    run.print_all(table.lines());
+    super::replication::print_report(run, &streams, raw);
     if line.on("leaders") {
-        leaders.tell(run, "Streams");
+        leaders.print(run, "Streams");
     }
     Ok(())
 }
 
 /// `nats stream subjects`
-pub(crate) fn subjects(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn subjects(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     struct Body<'a> {
         subjects_filter: &'a str,
     }
@@ -164,11 +164,11 @@ pub(crate) fn subjects(run: &mut Run<'_>, line: &Invocation) -> Done {
         run.api(&format!("STREAM.INFO.{name}"), to_json_text(&Body { subjects_filter: filter }))?;
     let counts = run.check("", counted)?.state.subjects;
     if line.on("json") {
-        run.say_all(pretty_json(&to_json_text(&counts)));
+        run.print_all(pretty_json(&to_json_text(&counts)));
         return Ok(());
     }
     if counts.is_empty() {
-        run.say(format!("No subjects found matching {filter}"));
+        run.print(format!("No subjects found matching {filter}"));
         return Ok(());
     }
     let mut subjects: Vec<(&str, u64)> = counts.iter().map(|(s, n)| (s.as_str(), *n)).collect();
@@ -180,7 +180,7 @@ pub(crate) fn subjects(run: &mut Run<'_>, line: &Invocation) -> Done {
         subjects.reverse();
     }
     if line.on("names") {
-        run.say_all(subjects.iter().map(|(subject, _)| (*subject).to_owned()));
+        run.print_all(subjects.iter().map(|(subject, _)| (*subject).to_owned()));
         return Ok(());
     }
     let longest = subjects.iter().map(|(subject, _)| subject.len()).max().unwrap_or(0);
@@ -200,12 +200,12 @@ pub(crate) fn subjects(run: &mut Run<'_>, line: &Invocation) -> Done {
         row.resize(headers.len(), "".into());
         table.row(row);
     }
-    run.say_all(table.lines());
+    run.print_all(table.lines());
     Ok(())
 }
 
 /// Returns the info of all streams, smallest first, requested page by page.
-pub(super) fn all(run: &mut Run<'_>, subject: &str) -> Done<Vec<StreamInfo>> {
+pub(super) fn all(run: &mut Run<'_>, subject: &str) -> ScriptResult<Vec<StreamInfo>> {
     let mut streams: Vec<StreamInfo> = Vec::new();
     loop {
         let body = to_json_text(&ListBody { offset: streams.len(), subject });
@@ -250,7 +250,7 @@ impl Leaders {
     }
 
     /// Prints their table, if there are any.
-    pub(super) fn tell(&self, run: &mut Run<'_>, what: &str) {
+    pub(super) fn print(&self, run: &mut Run<'_>, what: &str) {
         let Some(most) = self.0.values().max() else { return };
         let headers = ["Server", "Cluster", what, "Distribution"];
         let mut table = Table::new("RAFT Leader Report", &headers);
@@ -263,7 +263,7 @@ impl Leaders {
                 "*".repeat(stars).into(),
             ]);
         }
-        run.say("");
-        run.say_all(table.lines());
+        run.print("");
+        run.print_all(table.lines());
     }
 }

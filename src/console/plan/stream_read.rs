@@ -13,7 +13,7 @@ use crate::nats::json::as_json;
 use super::message::{body, header_lines};
 use super::show::{ago, date, stream};
 use super::stream::pick;
-use super::{Done, Run};
+use super::{Run, ScriptResult};
 
 /// The body of `STREAM.MSG.GET`.
 #[derive(Default)]
@@ -30,18 +30,18 @@ as_json! {
 }
 
 /// `nats stream info` and `nats stream state`
-pub(crate) fn info(run: &mut Run<'_>, line: &Invocation, state_only: bool) -> Done {
+pub(crate) fn info(run: &mut Run<'_>, line: &Invocation, state_only: bool) -> ScriptResult {
     let info = pick(run, line, "could not request Stream info")?;
     if line.on("json") {
-        run.say_all(pretty_json(&to_json_text(&info)));
+        run.print_all(pretty_json(&to_json_text(&info)));
     } else {
-        run.say_all(stream(&info, state_only));
+        run.print_all(stream(&info, state_only));
     }
     Ok(())
 }
 
 /// `nats stream get`
-pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let seq = line.arg(1).and_then(|id| id.parse().ok()).unwrap_or(0u64);
     let last_for = line.text("last-for").unwrap_or_default();
     if seq == 0 && last_for.is_empty() {
@@ -75,25 +75,25 @@ pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> Done {
         }
     };
     if line.on("json") {
-        run.say_all(pretty_json(&to_json_text(&message)));
+        run.print_all(pretty_json(&to_json_text(&message)));
         return Ok(());
     }
     let RawMessage { subject, seq, time, .. } = &message;
     let (received, age) = (go_time(&time.text()), ago(run.at(), *time));
-    run.say(format!("Item: {name}#{seq} received {received} ({age}) on Subject {subject}"));
-    run.say("");
+    run.print(format!("Item: {name}#{seq} received {received} ({age}) on Subject {subject}"));
+    run.print("");
     let headers = headers(&message);
     if !headers.is_empty() {
-        run.say("Headers:");
-        run.say_all(headers.iter().map(|header| format!("  {header}")));
-        run.say("");
+        run.print("Headers:");
+        run.print_all(headers.iter().map(|header| format!("  {header}")));
+        run.print("");
     }
     body(run, &text(&message));
     Ok(())
 }
 
 /// `nats stream view`
-pub(crate) fn view(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn view(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let size = line.arg(1).and_then(|size| size.parse().ok()).unwrap_or(10u64).clamp(1, 25);
     let stream = pick(run, line, "could not load Stream")?;
     let (name, state) = (&stream.config.name, &stream.state);
@@ -125,15 +125,15 @@ pub(crate) fn view(run: &mut Run<'_>, line: &Invocation) -> Done {
         };
         seq = message.seq.saturating_add(1);
         if line.on("raw") {
-            run.say(text(&message));
+            run.print(text(&message));
             continue;
         }
         let RawMessage { subject, seq, time, .. } = &message;
-        run.say(format!("[{seq}] Subject: {subject} Received: {}", date(*time)));
+        run.print(format!("[{seq}] Subject: {subject} Received: {}", date(*time)));
         let headers = headers(&message);
         if !headers.is_empty() {
-            run.say("");
-            run.say_all(headers.iter().map(|header| format!("  {header}")));
+            run.print("");
+            run.print_all(headers.iter().map(|header| format!("  {header}")));
         }
         body(run, &text(&message));
         if *seq == state.last_seq {
@@ -153,7 +153,7 @@ fn fetch(
     run: &mut Run<'_>,
     stream: &str,
     wanted: &GetBody<'_>,
-) -> Done<Result<RawMessage, String>> {
+) -> ScriptResult<Result<RawMessage, String>> {
     let got: Result<Got, String> =
         run.api(&format!("STREAM.MSG.GET.{stream}"), to_json_text(wanted))?;
     Ok(got.and_then(|got| got.message.ok_or_else(|| "no message in the answer".to_owned())))

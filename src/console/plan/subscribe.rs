@@ -11,11 +11,11 @@ use crate::nats::json::as_json;
 use crate::nats::time::rfc3339;
 
 use super::message::{header_lines, received};
-use super::run::trouble;
-use super::{Done, OpView, Run, Stop};
+use super::run::describe_failure;
+use super::{OpView, Run, ScriptResult, Stop};
 
 /// `nats sub`
-pub(crate) fn subscribe(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn subscribe(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let stream = line.given("stream") || BEGIN.iter().any(|flag| line.given(flag));
     let subject = line.arg(0).unwrap_or_default();
     if subject.is_empty() && !line.given("stream") {
@@ -42,10 +42,10 @@ pub(crate) fn subscribe(run: &mut Run<'_>, line: &Invocation) -> Done {
     };
     for (n, (_, message)) in shown(run, view) {
         if raw {
-            run.say(message.text());
+            run.print(message.text());
             continue;
         }
-        run.say(head(n, message, stream));
+        run.print(head(n, message, stream));
         received(run, message, line.on("headers-only"));
     }
     end(run, view)
@@ -55,7 +55,11 @@ pub(crate) fn subscribe(run: &mut Run<'_>, line: &Invocation) -> Done {
 const BEGIN: [&str; 5] = ["all", "new", "last", "last-per-subject", "start-sequence"];
 
 /// Reads a stream: the one that the line names, or the one that captures the subject.
-fn ordered<'a>(run: &mut Run<'a>, line: &Invocation, subject: &str) -> Done<&'a OpView<'a>> {
+fn ordered<'a>(
+    run: &mut Run<'a>,
+    line: &Invocation,
+    subject: &str,
+) -> ScriptResult<&'a OpView<'a>> {
     struct Body<'a> {
         subject: &'a str,
     }
@@ -143,7 +147,7 @@ fn whole_seconds(at: Time) -> String {
 }
 
 /// `nats reply`
-pub(crate) fn reply(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn reply(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let subject = line.arg(0).unwrap_or_default();
     let body = line.arg(1).filter(|body| !body.is_empty() && !line.on("echo"));
     let queue = line.text("queue").unwrap_or("NATS-RPLY-22");
@@ -161,8 +165,8 @@ pub(crate) fn reply(run: &mut Run<'_>, line: &Invocation) -> Done {
         // The CLI counts requests from zero, though it counts received messages from one.
         run.log(at, format!("[#{}] Received on subject {}:", n - 1, quoted(&message.subject)));
         header_lines(message.headers.as_ref()).iter().for_each(|header| run.log(at, header));
-        run.say("");
-        run.say(message.text());
+        run.print("");
+        run.print(message.text());
     }
     end(run, view)
 }
@@ -177,11 +181,11 @@ pub(super) type Numbered<'a> = (u64, (Time, &'a Message));
 
 /// Returns the messages with their numbers; adds a hint if the first ones are no longer kept.
 pub(super) fn shown<'a>(run: &mut Run<'_>, view: &'a OpView<'a>) -> Vec<Numbered<'a>> {
-    (untold(run, view) + 1..).zip(view.received.iter().copied()).collect()
+    (dropped_count(run, view) + 1..).zip(view.received.iter().copied()).collect()
 }
 
 /// Returns the number of the first messages that are no longer kept; adds a hint if there are any.
-pub(super) fn untold(run: &mut Run<'_>, view: &OpView<'_>) -> u64 {
+pub(super) fn dropped_count(run: &mut Run<'_>, view: &OpView<'_>) -> u64 {
     let before = view.received_total.saturating_sub(view.received.len() as u64);
     match before {
         0 => {}
@@ -192,10 +196,10 @@ pub(super) fn untold(run: &mut Run<'_>, view: &OpView<'_>) -> u64 {
 }
 
 /// Ends the script of a subscription when the subscription has ended.
-pub(super) fn end(run: &mut Run<'_>, view: &OpView<'_>) -> Done {
+pub(super) fn end(run: &mut Run<'_>, view: &OpView<'_>) -> ScriptResult {
     match view.outcome {
         None => Err(Stop::Waiting),
         Some(Outcome::Ended { .. } | Outcome::Sent { .. }) => Ok(()),
-        Some(other) => Err(run.fail(trouble(other))),
+        Some(other) => Err(run.fail(describe_failure(other))),
     }
 }

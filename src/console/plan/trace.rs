@@ -12,8 +12,8 @@ use crate::nats::time::go_duration;
 use crate::nats::{TRACE_DEST, TRACE_HOP, TRACE_ONLY, json};
 
 use super::publish::draft;
-use super::run::trouble;
-use super::{Done, Run};
+use super::run::describe_failure;
+use super::{Run, ScriptResult};
 
 /// The prefix of the subjects on which the console receives traces.
 pub const TRACES: &str = "_INBOX.trace.";
@@ -33,14 +33,14 @@ const KINDS: [(u64, &str, &str, &str); 5] = [
 const JETSTREAM: u64 = 5;
 
 /// `nats trace`
-pub(crate) fn trace(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn trace(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let (subject, deliver) = (line.arg(0).unwrap_or_default(), line.on("deliver"));
     let how = if deliver { " with delivery to the final destination" } else { "" };
-    run.say(format!("Tracing message route to subject {subject}{how}"));
-    run.say("");
+    run.print(format!("Tracing message route to subject {subject}{how}"));
+    run.print("");
     run.ends();
     let inbox = format!("{TRACES}{}", run.at().nanos());
-    let told = run.op(Call::Subscribe { subject: inbox.clone(), queue: None, max: None })?;
+    let printed = run.op(Call::Subscribe { subject: inbox.clone(), queue: None, max: None })?;
     run.ask(Call::Flush)?;
     run.pause(SPREADS);
     let mut message = draft(line);
@@ -49,28 +49,31 @@ pub(crate) fn trace(run: &mut Run<'_>, line: &Invocation) -> Done {
         message.headers.push((TRACE_ONLY.to_owned(), "true".to_owned()));
     }
     let outcome = run.ask(Call::Publish { message, count: 1 })?;
-    let came = told.received.iter().filter_map(|(_, message)| json::parse(&message.payload).ok());
+    let came =
+        printed.received.iter().filter_map(|(_, message)| json::parse(&message.payload).ok());
     let traces: Vec<Value> = came.collect();
     let first = traces.iter().find(|trace| hop(trace).is_empty());
     // Ctrl+C may have ended the subscription already.
-    if told.outcome.is_none() {
+    if printed.outcome.is_none() {
         if first.is_none() || !is_whole(&traces) {
             run.pause(line.span("timeout").unwrap_or(TIMEOUT));
         }
-        run.ask(Call::Cancel { op: told.id })?;
+        run.ask(Call::Cancel { op: printed.id })?;
     }
     let Some(first) = first else {
         return Err(match outcome {
             Outcome::Sent { .. } => run.fail("nats: timeout"),
-            other => run.fail(trouble(other)),
+            other => run.fail(describe_failure(other)),
         });
     };
-    let (times, told) = (line.on("timestamp"), Vec::new());
-    let mut printed = Printed { run, traces: &traces, told, times, counts: [0; 5] };
+    let (times, printed) = (line.on("timestamp"), Vec::new());
+    let mut printed = TracePrinter { run, traces: &traces, printed, times, counts: [0; 5] };
     printed.trace(first, 0, time(&first["events"][0]));
     let counts = printed.counts;
-    run.say("");
-    run.say("Legend: Client: --C Router: --> Gateway: ==> Leafnode: ~~> JetStream: --J Error: --X");
+    run.print("");
+    run.print(
+        "Legend: Client: --C Router: --> Gateway: ==> Leafnode: ~~> JetStream: --J Error: --X",
+    );
     let mut block = Columns::new("Egress Count:".to_owned());
     let most = counts.iter().max().copied().unwrap_or(0);
     for count in (1..=most).rev() {
@@ -78,8 +81,8 @@ pub(crate) fn trace(run: &mut Run<'_>, line: &Invocation) -> Done {
         kinds.for_each(|((_, _, name, _), _)| block.row(*name, count));
     }
     if most > 0 {
-        run.say("");
-        run.say_all(block.lines());
+        run.print("");
+        run.print_all(block.lines());
     }
     if !deliver && most > 0 {
         run.hint("The message was only traced. To deliver it as well, add --deliver.");
@@ -123,16 +126,16 @@ fn is_whole(traces: &[Value]) -> bool {
 }
 
 /// A trace being printed.
-struct Printed<'r, 'a> {
+struct TracePrinter<'r, 'a> {
     run: &'r mut Run<'a>,
     traces: &'r [Value],
     /// The traces that are printed. Each is printed once: any client can send what looks like a trace.
-    told: Vec<usize>,
+    printed: Vec<usize>,
     times: bool,
     counts: [u64; 5],
 }
 
-impl Printed<'_, '_> {
+impl TracePrinter<'_, '_> {
     /// Prints the trace of a server and of those after it, with the time since `since`.
     fn trace(&mut self, trace: &Value, depth: usize, since: Option<Time>) {
         let mut goes_on = false;
@@ -141,18 +144,18 @@ impl Printed<'_, '_> {
         let (here, on) = (steps(trace).iter(), steps(trace).iter());
         for step in here.filter(|step| !leaves(step)).chain(on.filter(leaves)) {
             let error = text(step, "error");
-            self.say(depth, since, step, &told(&trace["server"], step));
+            self.print(depth, since, step, &describe_step(&trace["server"], step));
             if !error.is_empty() {
                 let indent = if leaves(&step) { "  " } else { "" };
-                self.say(depth, since, step, &format!("{indent}--X Error: {error}"));
+                self.print(depth, since, step, &format!("{indent}--X Error: {error}"));
             }
             goes_on |= !error.is_empty() || !matches!(text(step, "type"), "in" | "sm");
             if matches!(text(step, "type"), "eg" | "js") {
                 self.counts[kind(step)] += 1;
             }
             match next(self.traces, step) {
-                Some(next) if !self.told.contains(&next) => {
-                    self.told.push(next);
+                Some(next) if !self.printed.contains(&next) => {
+                    self.printed.push(next);
                     self.trace(&self.traces[next], depth + 1, time(step));
                 }
                 None if leads_on(step) => {
@@ -163,11 +166,11 @@ impl Printed<'_, '_> {
             }
         }
         if !goes_on && depth == 0 {
-            self.run.say("--X No active interest");
+            self.run.print("--X No active interest");
         }
     }
 
-    fn say(&mut self, depth: usize, since: Option<Time>, step: &Value, line: &str) {
+    fn print(&mut self, depth: usize, since: Option<Time>, step: &Value, line: &str) {
         let passed = match (since, time(step)) {
             _ if !self.times => String::new(),
             (Some(since), Some(at)) if at >= since => {
@@ -176,7 +179,7 @@ impl Printed<'_, '_> {
             // Their clocks differ.
             _ => "[Skew] ".to_owned(),
         };
-        self.run.say(format!("{}{passed}{line}", "    ".repeat(depth)));
+        self.run.print(format!("{}{passed}{line}", "    ".repeat(depth)));
     }
 }
 
@@ -187,7 +190,7 @@ fn kind(step: &Value) -> usize {
 }
 
 /// Returns a step in the words of the CLI.
-fn told(server: &Value, step: &Value) -> String {
+fn describe_step(server: &Value, step: &Value) -> String {
     let named = |of: &Value, fields: &[(&str, &str)]| -> String {
         let given = fields.iter().filter(|(field, _)| !text(of, field).is_empty());
         given.map(|(field, name)| format!(" {name}:{}", quoted(text(of, field)))).collect()

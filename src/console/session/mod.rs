@@ -12,7 +12,7 @@
 
 use std::sync::Arc;
 
-use crate::client::object::{Done, File, Got};
+use crate::client::object::{Download, File, ObjectResult};
 use crate::client::{Call, OpId, Outcome};
 use crate::kernel::{Rng, Span};
 use crate::world::{ClientSpec, Input, Role, Topology, World};
@@ -23,13 +23,13 @@ use progress::script;
 
 use super::complete::{Completion, complete};
 use super::echo::echo;
-use super::entry::{Entry, Issued, Output, State, What};
+use super::entry::{Entry, EntryKind, IssuedOp, Output, State};
 use super::facts::Facts;
-use super::gather;
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
 use super::plan::{self, Invocation, Stop, Verb};
 use super::usage::{UsageError, help};
+use super::world_facts;
 use super::{reports, servers, template, topology};
 
 /// The default time that the real CLI waits for an answer. The client is given only a different one.
@@ -102,7 +102,7 @@ impl Session {
     /// Returns the possible completions of a line.
     pub fn complete(&self, line: &str, world: &World) -> Completion {
         let files = self.files.iter().map(|file| file.name.clone()).collect();
-        complete(line, &Facts { files, ..gather::facts(world) })
+        complete(line, &Facts { files, ..world_facts::facts(world) })
     }
 
     /// Adds a file that lines can name. It replaces one of the same name.
@@ -112,13 +112,13 @@ impl Session {
     }
 
     /// Returns the object that a line downloaded, if any.
-    pub fn got<'a>(&self, entry: &Entry, world: &'a World) -> Option<&'a Got> {
-        let What::Script { ops, .. } = &entry.what else { return None };
-        let (_, client) = gather::client(world, &entry.client)?;
+    pub fn got<'a>(&self, entry: &Entry, world: &'a World) -> Option<&'a Download> {
+        let EntryKind::Script { ops, .. } = &entry.what else { return None };
+        let (_, client) = world_facts::client(world, &entry.client)?;
         ops.iter().rev().find_map(|issued| {
             let record = client.op(issued.op).filter(|record| *record.call == issued.call)?;
             match record.outcome.as_deref()? {
-                Outcome::Object(Ok(Done::Got(got))) => Some(&**got),
+                Outcome::Object(Ok(ObjectResult::Downloaded(got))) => Some(&**got),
                 _ => None,
             }
         })
@@ -172,7 +172,7 @@ impl Session {
         &mut self,
         line: &str,
         client: String,
-        what: What,
+        what: EntryKind,
         inputs: Vec<Input>,
         world: &World,
     ) -> Submission {
@@ -197,7 +197,7 @@ impl Session {
             Ok(submission) => submission.inputs,
             Err(mut error) => {
                 if let UsageError::Python { command: Some(command) } = &mut error {
-                    *command = gather::facts(world).fill(command);
+                    *command = world_facts::facts(world).fill(command);
                 }
                 let mut lines = vec![Line::error(&error)];
                 lines.extend(error.hint().map(Line::hint));
@@ -240,10 +240,10 @@ impl Session {
         call: &Call,
         line: &str,
         world: &World,
-    ) -> Option<(String, What)> {
+    ) -> Option<(String, EntryKind)> {
         let Ok(Parsed::Run(invocation)) = parse(line) else { return None };
         let (mut what, _) = self.begin(invocation, client, line, world).ok()?;
-        let What::Script { ops, is_echo, .. } = &mut what else { return None };
+        let EntryKind::Script { ops, is_echo, .. } = &mut what else { return None };
         let issued = ops.first_mut().filter(|issued| does_same(&issued.call, call))?;
         issued.call = call.clone();
         *is_echo = true;
@@ -257,9 +257,9 @@ impl Session {
         client: &str,
         line: &str,
         world: &World,
-    ) -> Result<(What, Option<Input>), UsageError> {
-        let facts = gather::facts(world);
-        let Some((process, typist)) = gather::client(world, client) else {
+    ) -> Result<(EntryKind, Option<Input>), UsageError> {
+        let facts = world_facts::facts(world);
+        let Some((process, console)) = world_facts::client(world, client) else {
             return Err(UsageError::NoClient { name: client.to_owned(), clients: facts.clients });
         };
         match invocation.verb {
@@ -278,13 +278,13 @@ impl Session {
             }
             _ => {}
         }
-        if let Some(lines) = gather::disconnected(world, process, typist) {
+        if let Some(lines) = world_facts::disconnected(world, process, console) {
             return Ok((fixed(lines, false), None));
         }
         // The same line at the same moment gets the same IDs in every replay.
         let mut rng = Rng::new(world.position() ^ world.now().nanos()).fork(line);
-        template::settle(&mut invocation, &facts, &mut rng);
-        gather::connection(world, typist, &mut invocation);
+        template::expand_templates(&mut invocation, &facts, &mut rng);
+        world_facts::connection(world, console, &mut invocation);
         if invocation.verb == Verb::ObjectPut {
             let named = |file: &&Arc<File>| Some(file.name.as_str()) == invocation.arg(1);
             let file = self.files.iter().find(named).cloned();
@@ -300,10 +300,10 @@ impl Session {
         if let Err(why) = world.check(&input) {
             return Ok((fixed(vec![Line::error(why)], false), None));
         }
-        let op = self.next_op(client, typist.next_op(), 0, world.position());
-        let ops = vec![Issued { position: world.position(), op, call, ended: None }];
+        let op = self.next_op(client, console.next_op(), 0, world.position());
+        let ops = vec![IssuedOp { position: world.position(), op, call, ended: None }];
         let invocation = Box::new(invocation);
-        Ok((What::Script { invocation, ops, finished: None, is_echo: false }, Some(input)))
+        Ok((EntryKind::Script { invocation, ops, finished: None, is_echo: false }, Some(input)))
     }
 
     /// Interrupts the latest running line, like Ctrl+C. Returns the inputs for that; a command that only
@@ -311,13 +311,13 @@ impl Session {
     pub fn interrupt(&mut self, world: &World) -> Vec<Input> {
         for index in (0..self.entries.len()).rev() {
             let entry = &self.entries[index];
-            let What::Script { ops, finished: None, .. } = &entry.what else { continue };
-            let Some((_, client)) = gather::client(world, &entry.client) else { continue };
+            let EntryKind::Script { ops, finished: None, .. } = &entry.what else { continue };
+            let Some((_, client)) = world_facts::client(world, &entry.client) else { continue };
             let open = ops.iter().filter(|issued| {
                 let record = client.op(issued.op).filter(|record| *record.call == issued.call);
                 record.is_some_and(|record| record.outcome.is_none())
             });
-            let cancel = |issued: &Issued| Input::Call {
+            let cancel = |issued: &IssuedOp| Input::Call {
                 client: entry.client.clone(),
                 call: Call::Cancel { op: issued.op },
             };
@@ -326,7 +326,7 @@ impl Session {
                 return inputs;
             }
             if let Some(output) = self.paused(entry, world)
-                && let What::Script { finished, .. } = &mut self.entries[index].what
+                && let EntryKind::Script { finished, .. } = &mut self.entries[index].what
             {
                 *finished = Some((world.position(), output));
                 return Vec::new();
@@ -338,11 +338,11 @@ impl Session {
     /// Removes the lines typed at this position or later, because history branches here.
     pub fn forget_after(&mut self, position: u64) {
         self.entries.retain(|entry| match &entry.what {
-            What::Fixed(_) => entry.position <= position,
-            What::Given(_) | What::Script { .. } => entry.position < position,
+            EntryKind::Fixed(_) => entry.position <= position,
+            EntryKind::Given(_) | EntryKind::Script { .. } => entry.position < position,
         });
         for entry in &mut self.entries {
-            if let What::Script { ops, finished, .. } = &mut entry.what {
+            if let EntryKind::Script { ops, finished, .. } = &mut entry.what {
                 ops.retain(|issued| issued.position < position);
                 if finished.as_ref().is_some_and(|(noticed, _)| *noticed > position) {
                     *finished = None;
@@ -357,8 +357,8 @@ impl Session {
         let scripts = self.entries.iter().filter(|entry| entry.client == client);
         let waiting = scripts
             .filter_map(|entry| match &entry.what {
-                What::Script { ops, .. } => Some(ops),
-                What::Fixed(_) | What::Given(_) => None,
+                EntryKind::Script { ops, .. } => Some(ops),
+                EntryKind::Fixed(_) | EntryKind::Given(_) => None,
             })
             .flatten()
             .filter(|issued| issued.position < position && issued.op >= next)
@@ -378,11 +378,11 @@ fn does_same(one: &Call, other: &Call) -> bool {
     }
 }
 
-fn fixed(lines: Vec<Line>, fine: bool) -> What {
+fn fixed(lines: Vec<Line>, fine: bool) -> EntryKind {
     let state = if fine { State::Done } else { State::Failed };
-    What::Fixed(Output { lines, state, err_code: None, next: None })
+    EntryKind::Fixed(Output { lines, state, err_code: None, next: None })
 }
 
-fn given(lines: Vec<Line>) -> What {
-    What::Given(Output { lines, state: State::Done, err_code: None, next: None })
+fn given(lines: Vec<Line>) -> EntryKind {
+    EntryKind::Given(Output { lines, state: State::Done, err_code: None, next: None })
 }

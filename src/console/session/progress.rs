@@ -6,11 +6,11 @@ use crate::nats::NO_RESPONDERS;
 use crate::world::{Input, World};
 
 use super::{Session, TIMEOUT};
-use crate::console::entry::{Entry, Issued, Output, State, What};
-use crate::console::gather;
+use crate::console::entry::{Entry, EntryKind, IssuedOp, Output, State};
 use crate::console::line::Line;
 use crate::console::plan::Invocation;
 use crate::console::plan::{self, OpView, Run, Stop};
+use crate::console::world_facts;
 
 impl Session {
     /// Returns the next inputs of running commands. Call it after each advance of the world, at the head of
@@ -19,7 +19,7 @@ impl Session {
         let mut inputs: Vec<Input> = Vec::new();
         for index in 0..self.entries.len() {
             let entry = &self.entries[index];
-            if !matches!(&entry.what, What::Script { finished: None, .. }) {
+            if !matches!(&entry.what, EntryKind::Script { finished: None, .. }) {
                 continue;
             }
             let output = self.render(entry, world);
@@ -28,8 +28,9 @@ impl Session {
             let asked = match &output.next {
                 Some(input @ Input::Call { call, .. }) if world.check(input).is_ok() => {
                     let ahead = inputs.iter().filter(|input| is_of(input, &client)).count() as u64;
-                    let next = gather::client(world, &client).map(|(_, client)| client.next_op());
-                    next.map(|next| Issued {
+                    let next =
+                        world_facts::client(world, &client).map(|(_, client)| client.next_op());
+                    next.map(|next| IssuedOp {
                         position: world.position() + inputs.len() as u64,
                         op: self.next_op(&client, next, ahead, world.position()),
                         call: call.clone(),
@@ -38,7 +39,7 @@ impl Session {
                 }
                 _ => None,
             };
-            let What::Script { ops, finished, .. } = &mut self.entries[index].what else {
+            let EntryKind::Script { ops, finished, .. } = &mut self.entries[index].what else {
                 continue;
             };
             ops.iter_mut().zip(ends).for_each(|(issued, ended)| issued.ended = ended);
@@ -57,12 +58,12 @@ impl Session {
 
     /// Returns the times when the operations of an entry ended, as far as they have.
     fn ends(&self, entry: &Entry, world: &World) -> Vec<Option<Time>> {
-        let What::Script { ops, .. } = &entry.what else { return Vec::new() };
-        let found = gather::client(world, &entry.client);
-        let end = |issued: &Issued| {
+        let EntryKind::Script { ops, .. } = &entry.what else { return Vec::new() };
+        let found = world_facts::client(world, &entry.client);
+        let end = |issued: &IssuedOp| {
             let (process, client) = found?;
             let record = client.op(issued.op).filter(|record| *record.call == issued.call)?;
-            gather::view(world, process, issued, record).ended
+            world_facts::view(world, process, issued, record).ended
         };
         ops.iter().map(end).collect()
     }
@@ -95,7 +96,7 @@ impl Session {
     /// time.
     pub fn wakes_at(&self, world: &World) -> Option<Time> {
         let wakes = self.entries.iter().filter_map(|entry| match &entry.what {
-            What::Script { finished: None, .. } => self.follow(entry, world).1,
+            EntryKind::Script { finished: None, .. } => self.follow(entry, world).1,
             _ => None,
         });
         wakes.filter(|at| *at > world.now()).min()
@@ -105,11 +106,11 @@ impl Session {
     pub fn is_running(&self, world: &World) -> bool {
         let position = world.position();
         self.entries.iter().any(|entry| match &entry.what {
-            What::Fixed(_) | What::Given(_) => false,
-            What::Script { finished: Some((noticed, _)), .. } if *noticed <= position => false,
+            EntryKind::Fixed(_) | EntryKind::Given(_) => false,
+            EntryKind::Script { finished: Some((noticed, _)), .. } if *noticed <= position => false,
             // No one waits for its output.
-            What::Script { is_echo: true, .. } => false,
-            What::Script { .. } => self.render(entry, world).state == State::Running,
+            EntryKind::Script { is_echo: true, .. } => false,
+            EntryKind::Script { .. } => self.render(entry, world).state == State::Running,
         })
     }
 
@@ -119,13 +120,13 @@ impl Session {
             return Output { lines: Vec::new(), state: State::NotYet, err_code: None, next: None };
         }
         match &entry.what {
-            What::Fixed(output) | What::Given(output) => output.clone(),
-            What::Script { finished: Some((position, output)), .. }
+            EntryKind::Fixed(output) | EntryKind::Given(output) => output.clone(),
+            EntryKind::Script { finished: Some((position, output)), .. }
                 if *position <= world.position() =>
             {
                 output.clone()
             }
-            What::Script { .. } => self.follow(entry, world).0,
+            EntryKind::Script { .. } => self.follow(entry, world).0,
         }
     }
 
@@ -142,18 +143,18 @@ impl Session {
     /// Runs the script of an entry as far as possible, and returns its output and the time at which it
     /// continues, if it only waits for that.
     fn follow(&self, entry: &Entry, world: &World) -> (Output, Option<Time>) {
-        let What::Script { invocation, ops, is_echo, .. } = &entry.what else {
+        let EntryKind::Script { invocation, ops, is_echo, .. } = &entry.what else {
             return (self.render(entry, world), None);
         };
         let mut views: Vec<OpView<'_>> = Vec::new();
         let (mut lost, mut lasting, mut away) = (false, false, false);
-        if let Some((process, client)) = gather::client(world, &entry.client) {
+        if let Some((process, client)) = world_facts::client(world, &entry.client) {
             away = client.connection().connected_to().is_none();
             for issued in ops {
                 match client.op(issued.op) {
                     Some(record) if *record.call == issued.call => {
                         lasting = record.is_lasting();
-                        views.push(gather::view(world, process, issued, record));
+                        views.push(world_facts::view(world, process, issued, record));
                     }
                     _ => {
                         lost = issued.op < client.next_op();

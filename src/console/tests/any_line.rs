@@ -86,29 +86,29 @@ fn whatever_is_typed_comes_to_an_end() {
     let commands = leaves(&NATS, "", &[]);
     let mut understood = 0;
     for round in 0..4 {
-        let mut typist = Typist::new();
+        let mut console = TestConsole::new();
         for setup in [
             "nats stream add TASKS --subjects 'tasks.*' --retention work --defaults",
             "nats pub -J orders.new '{{Count}}' --count 3",
             "nats consumer add ORDERS worker --pull --defaults",
             "nats consumer add ORDERS pusher --target deliver.here --defaults",
         ] {
-            let (printed, state) = typist.types(setup);
+            let (printed, state) = console.types(setup);
             assert_eq!(state, State::Done, "{setup}: {printed}");
         }
         for (path, command, flags) in &commands {
             let line = line(&mut rng, path, command, flags);
             understood += usize::from(parse(&line).is_ok());
-            let (printed, state) = typist.types(&line);
+            let (printed, state) = console.types(&line);
             assert_ne!(state, State::Running, "round {round}: {line}: {printed}");
             assert_ne!(state, State::NotYet, "round {round}: {line}: {printed}");
-            let entry = typist.session.entries().last().expect("an entry");
-            let output = typist.session.render(entry, &typist.world);
+            let entry = console.session.entries().last().expect("an entry");
+            let output = console.session.render(entry, &console.world);
             let error = output.lines.iter().find(|line| line.kind == LineKind::Error);
             assert_eq!(error.is_some(), state == State::Failed, "{line}: {printed}");
             assert!(error.is_none_or(|line| line.text.starts_with("nats: error: ")), "{line}");
-            for input in typist.session.interrupt(&typist.world) {
-                typist.world.give(&input).expect("an interruption");
+            for input in console.session.interrupt(&console.world) {
+                console.world.give(&input).expect("an interruption");
             }
         }
     }
@@ -129,9 +129,9 @@ const fn extremes(kind: Kind) -> &'static [&'static str] {
 #[test]
 fn any_number_can_be_typed() {
     let mut rng = Rng::new(11);
-    let mut typist = Typist::new();
-    typist.types("nats pub -J orders.new '{{Count}}' --count 3");
-    typist.types("nats consumer add ORDERS worker --pull --defaults");
+    let mut console = TestConsole::new();
+    console.types("nats pub -J orders.new '{{Count}}' --count 3");
+    console.types("nats consumer add ORDERS worker --pull --defaults");
     let mut seen: Vec<(&str, &str)> = Vec::new();
     let mut lines = vec!["nats bench js pub sync a --create --msgs 9007199254740992".to_owned()];
     for (path, command, flags) in leaves(&NATS, "", &[]) {
@@ -161,9 +161,10 @@ fn any_number_can_be_typed() {
     }
     let mut wrong = Vec::new();
     for line in lines {
-        let mut typist = Typist { world: typist.world.clone(), session: typist.session.clone() };
+        let mut console =
+            TestConsole { world: console.world.clone(), session: console.session.clone() };
         let typed = std::panic::AssertUnwindSafe(|| {
-            let Typist { world, session } = &mut typist;
+            let TestConsole { world, session } = &mut console;
             for input in session.enter(&line, world) {
                 world.give(&input).expect("what the console gives");
             }
@@ -184,9 +185,9 @@ fn any_number_can_be_typed() {
 
 #[test]
 fn a_cluster_has_as_many_servers_as_can_be_shown() {
-    let mut typist = Typist::new();
+    let mut console = TestConsole::new();
     for servers in ["9223372036854775807", "6", "0", "3,4294967296"] {
-        let (printed, state) = typist.types(&format!("topology hub {servers}"));
+        let (printed, state) = console.types(&format!("topology hub {servers}"));
         assert_eq!(state, State::Failed);
         assert!(printed.contains("servers; it can have 1 to 5"), "{printed}");
     }

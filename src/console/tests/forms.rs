@@ -3,23 +3,27 @@
 use crate::console::Form;
 use crate::console::facts::Facts;
 
-use super::Typist;
+use super::TestConsole;
 
 /// Returns the name of the field that the server rejects after one of them was changed.
-fn rejected(typist: &mut Typist, line: &str, (changed, to): (&str, &str)) -> Option<&'static str> {
+fn rejected(
+    console: &mut TestConsole,
+    line: &str,
+    (changed, to): (&str, &str),
+) -> Option<&'static str> {
     let mut form = Form::new(String::new(), line, &Facts::default(), &|_| None).expect(line);
     let field = form.fields.iter_mut().find(|field| field.flag.name == changed).expect(changed);
     to.clone_into(&mut field.value);
-    let output = typist.output_of(&form.line());
+    let output = console.output_of(&form.line());
     let found = form.rejected(output.err_code.unwrap_or_else(|| panic!("{line}: {output:?}")))?;
     Some(form.fields[found].flag.name)
 }
 
 #[test]
 fn an_error_is_about_the_field_that_was_wrong() {
-    let mut typist = Typist::new();
+    let mut console = TestConsole::new();
     for line in ["kv add config", "kv put config db.host a", "kv put config db.host b"] {
-        typist.types(line);
+        console.types(line);
     }
     let stream = "stream add ?NEW --subjects=?new --replicas=?1 --max-age=?";
     let update = "kv update config db.host ?c ?2";
@@ -35,10 +39,10 @@ fn an_error_is_about_the_field_that_was_wrong() {
         // No stream takes it.
         ("pub ?orders.new ?mine --jetstream", ("subject", "nowhere")),
     ] {
-        assert_eq!(rejected(&mut typist, line, change), Some(change.0), "{line} {change:?}");
+        assert_eq!(rejected(&mut console, line, change), Some(change.0), "{line} {change:?}");
     }
     // No value is wrong here: the stream is sealed.
-    typist.types("stream add DONE --subjects done --defaults");
-    typist.types("stream seal DONE --force");
-    assert_eq!(rejected(&mut typist, "stream rmm DONE ?1 --force", ("id", "2")), None);
+    console.types("stream add DONE --subjects done --defaults");
+    console.types("stream seal DONE --force");
+    assert_eq!(rejected(&mut console, "stream rmm DONE ?1 --force", ("id", "2")), None);
 }

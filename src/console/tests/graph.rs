@@ -2,7 +2,7 @@
 
 use super::*;
 
-impl Typist {
+impl TestConsole {
     /// Lets time pass, giving the world the inputs of running lines.
     fn waits(&mut self, span: Span) {
         self.waits_in_steps(span, Span::millis(50));
@@ -53,13 +53,13 @@ fn chart<'a>(page: &'a str, caption: &str) -> Vec<&'a str> {
 
 #[test]
 fn a_stream_is_drawn_second_by_second() {
-    let mut typist = Typist::new();
-    let (text, state) = typist.types("nats stream graph ORDERS");
+    let mut console = TestConsole::new();
+    let (text, state) = console.types("nats stream graph ORDERS");
     assert_eq!(state, State::Listening, "{text}");
-    typist.waits(Span::millis(2_500));
-    typist.types("nats pub -J orders.new x --count 30");
-    typist.waits(Span::millis(4_000));
-    let (text, state) = typist.shows(0);
+    console.waits(Span::millis(2_500));
+    console.types("nats pub -J orders.new x --count 30");
+    console.waits(Span::millis(4_000));
+    let (text, state) = console.shows(0);
     assert_eq!(state, State::Listening, "{text}");
     assert!(text.starts_with("Stream Statistics for ORDERS\n\n"), "{text}");
     let stored = chart(&text, "Messages Stored");
@@ -70,25 +70,25 @@ fn a_stream_is_drawn_second_by_second() {
     assert!(rates[0].ends_with("╭╮") && rates[6].ends_with("╯╰──"), "{text}");
 
     // It is waiting for time to pass now, so it ends at once; the drawn charts stay.
-    typist.interrupts();
-    let (after, state) = typist.shows(0);
+    console.interrupts();
+    let (after, state) = console.shows(0);
     assert_eq!((after.as_str(), state), (text.as_str(), State::Done));
-    let asked = typist.asked();
-    typist.waits(Span::secs(5));
-    assert_eq!(typist.asked(), asked, "it still asks");
-    assert_eq!(typist.shows(0), (text, State::Done));
+    let asked = console.asked();
+    console.waits(Span::secs(5));
+    assert_eq!(console.asked(), asked, "it still asks");
+    assert_eq!(console.shows(0), (text, State::Done));
 }
 
 #[test]
 fn a_consumer_is_drawn_until_an_open_request_is_interrupted() {
-    let mut typist = Typist::new();
-    typist.types("nats consumer add ORDERS worker --pull --defaults");
-    typist.types("nats pub -J orders.new x --count 10");
-    typist.types("nats consumer graph ORDERS worker");
-    typist.waits(Span::millis(1_500));
-    typist.types("nats consumer next ORDERS worker --count 4 --no-ack");
-    typist.waits(Span::secs(2));
-    let (text, state) = typist.shows(2);
+    let mut console = TestConsole::new();
+    console.types("nats consumer add ORDERS worker --pull --defaults");
+    console.types("nats pub -J orders.new x --count 10");
+    console.types("nats consumer graph ORDERS worker");
+    console.waits(Span::millis(1_500));
+    console.types("nats consumer next ORDERS worker --count 4 --no-ack");
+    console.waits(Span::secs(2));
+    let (text, state) = console.shows(2);
     assert_eq!(state, State::Listening, "{text}");
     assert!(text.starts_with("Consumer Statistics for ORDERS > worker\n\n"), "{text}");
     assert!(chart(&text, "Messages Pending")[0].starts_with(" 10 ┤"), "{text}");
@@ -96,27 +96,27 @@ fn a_consumer_is_drawn_until_an_open_request_is_interrupted() {
     assert!(chart(&text, "Messages Delivered / second")[0].starts_with(" 4."), "{text}");
     assert!(chart(&text, "Messages Acknowledged / second")[0].starts_with(" 0.00 ┤"), "{text}");
     loop {
-        typist.world.run_until(typist.world.now() + Span::millis(100));
-        if let [input] = typist.session.poll(&typist.world).as_slice() {
-            typist.world.give(input).expect("a request");
+        console.world.run_until(console.world.now() + Span::millis(100));
+        if let [input] = console.session.poll(&console.world).as_slice() {
+            console.world.give(input).expect("a request");
             break;
         }
     }
-    typist.interrupts();
-    typist.waits(Span::secs(3));
-    assert_eq!(typist.shows(2).1, State::Done);
+    console.interrupts();
+    console.waits(Span::secs(3));
+    assert_eq!(console.shows(2).1, State::Done);
 }
 
 #[test]
 fn it_ends_after_so_many_answers() {
-    let mut typist = Typist::new();
-    typist.types("nats stream graph ORDERS");
-    typist.waits_in_steps(Span::secs(250), Span::millis(500));
-    let (text, state) = typist.shows(0);
+    let mut console = TestConsole::new();
+    console.types("nats stream graph ORDERS");
+    console.waits_in_steps(Span::secs(250), Span::millis(500));
+    let (text, state) = console.shows(0);
     assert_eq!(state, State::Listening, "{text}");
-    typist.types("nats pub -J orders.new x");
-    typist.waits_in_steps(Span::secs(60), Span::millis(500));
-    let (text, state) = typist.shows(0);
+    console.types("nats pub -J orders.new x");
+    console.waits_in_steps(Span::secs(60), Span::millis(500));
+    let (text, state) = console.shows(0);
     assert_eq!(state, State::Done, "{text}");
     assert!(
         text.ends_with("Stopped after 300 updates. Type the command again to continue."),

@@ -86,10 +86,10 @@ const LINES: &[(&str, &str)] = &[
 
 #[test]
 fn common_invocations_print_the_headings_of_the_cli() {
-    let mut typist = Typist::new();
+    let mut console = TestConsole::new();
     for (line, heading) in LINES {
         assert!(parse(line).is_ok(), "{line}");
-        let (printed, state) = typist.types(line);
+        let (printed, state) = console.types(line);
         assert!(matches!(state, State::Done | State::Listening), "{line} ({state:?}): {printed}");
         assert!(printed.contains(heading), "{line}: {printed}");
     }
@@ -151,9 +151,9 @@ const CONSUMERS: &[(&str, &str)] = &[
 
 #[test]
 fn consumers_are_used_as_with_the_cli() {
-    let mut typist = Typist::new();
+    let mut console = TestConsole::new();
     for (line, heading) in CONSUMERS {
-        let (printed, state) = typist.types(line);
+        let (printed, state) = console.types(line);
         assert!(matches!(state, State::Done | State::Listening), "{line} ({state:?}): {printed}");
         assert!(printed.contains(heading), "{line}: {printed}");
     }
@@ -161,9 +161,9 @@ fn consumers_are_used_as_with_the_cli() {
 
 #[test]
 fn the_console_knows_what_it_made() {
-    let mut typist = Typist::new();
-    typist.types("nats consumer add ORDERS worker --pull --defaults");
-    let Typist { world, session } = &typist;
+    let mut console = TestConsole::new();
+    console.types("nats consumer add ORDERS worker --pull --defaults");
+    let TestConsole { world, session } = &console;
     assert_eq!(session.complete("nats consumer info ORDERS ", world).options, ["worker "]);
 }
 

@@ -3,18 +3,18 @@
 use super::*;
 
 /// Types lines, each of which must print exactly this.
-fn expect(typist: &mut Typist, lines: &[(&str, &str)]) {
+fn expect(console: &mut TestConsole, lines: &[(&str, &str)]) {
     for (line, expected) in lines {
-        let (printed, _) = typist.types(line);
+        let (printed, _) = console.types(line);
         assert_eq!(printed.trim_end(), *expected, "{line}");
     }
 }
 
 #[test]
 fn a_bucket_and_its_keys() {
-    let mut typist = Typist::new();
+    let mut console = TestConsole::new();
     let (added, state) =
-        typist.types("nats kv add CONFIG --history 5 --ttl 1h --description 'Settings'");
+        console.types("nats kv add CONFIG --history 5 --ttl 1h --description 'Settings'");
     assert_eq!(state, State::Done, "{added}");
     let at = added.split_once("created ").expect("a date").1.split_once('\n').expect("lines").0;
     let expected = format!(
@@ -45,7 +45,7 @@ Cluster Information:
     assert!(added.starts_with(&expected), "{added}");
     let conflict = "nats: error: nats: nats: API error: code=400 err_code=10071 description=wrong last sequence";
     expect(
-        &mut typist,
+        &mut console,
         &[
             ("nats kv ls CONFIG", "No keys found in bucket"),
             ("nats kv put CONFIG db.host localhost", "localhost"),
@@ -77,28 +77,28 @@ Cluster Information:
             ("nats kv ls CONFIG 'mail.*'", "No keys found in bucket"),
         ],
     );
-    let (got, _) = typist.types("nats kv get CONFIG db.host");
+    let (got, _) = console.types("nats kv get CONFIG db.host");
     assert!(got.starts_with("CONFIG > db.host revision: 3 created @ 2026-"), "{got}");
     assert!(got.ends_with("\n\ndb1"), "{got}");
-    let (history, _) = typist.types("nats kv history CONFIG db.port");
+    let (history, _) = console.types("nats kv history CONFIG db.port");
     let lines: Vec<&str> = history.lines().collect();
     assert_eq!(lines[1].trim_matches(['│', ' ']), "History for CONFIG > db.port");
     assert!(lines[5].starts_with("│ db.port │        2 │ PUT    │ 2026-"), "{history}");
     assert!(lines[6].ends_with(" │ 0      │       │"), "{history}");
-    let (table, _) = typist.types("nats kv ls CONFIG -v --display-value");
+    let (table, _) = console.types("nats kv ls CONFIG -v --display-value");
     assert!(table.contains("Contents for bucket 'CONFIG'"), "{table}");
     assert!(table.contains("│     0 │        3 │ db1   │"), "{table}");
-    let (reverted, _) = typist.types("nats kv revert CONFIG db.host 1 --force");
+    let (reverted, _) = console.types("nats kv revert CONFIG db.host 1 --force");
     assert!(reverted.contains("│ db.host │        5 │ PUT │"), "{reverted}");
-    let (buckets, _) = typist.types("nats kv ls");
+    let (buckets, _) = console.types("nats kv ls");
     assert!(buckets.contains("│ CONFIG │ Settings    │ 2026-"), "{buckets}");
-    expect(&mut typist, &[("nats kv ls -n", "CONFIG")]);
-    let (edited, _) = typist.types("nats kv edit CONFIG --history 2 --marker-ttl 30s");
+    expect(&mut console, &[("nats kv ls -n", "CONFIG")]);
+    let (edited, _) = console.types("nats kv edit CONFIG --history 2 --marker-ttl 30s");
     assert!(edited.contains("History Kept: 2\n"), "{edited}");
     assert!(edited.contains("Limit Marker TTL: 30.00s\n"), "{edited}");
     assert!(edited.contains("Maximum Age: 1h0m0s\n"), "{edited}");
     expect(
-        &mut typist,
+        &mut console,
         &[
             ("nats kv create CONFIG lock me --ttl 5s", "me"),
             (
@@ -121,48 +121,50 @@ Cluster Information:
 
 #[test]
 fn a_watch_shows_what_is_and_what_comes() {
-    let mut typist = Typist::new();
-    typist.types("nats kv add CONFIG");
-    typist.types("nats kv put CONFIG db.host localhost");
-    typist.types("nats kv put CONFIG mail m1");
-    let (printed, state) = typist.types("nats kv watch CONFIG 'db.*'");
+    let mut console = TestConsole::new();
+    console.types("nats kv add CONFIG");
+    console.types("nats kv put CONFIG db.host localhost");
+    console.types("nats kv put CONFIG mail m1");
+    let (printed, state) = console.types("nats kv watch CONFIG 'db.*'");
     assert_eq!(state, State::Listening, "{printed}");
-    let wait = |typist: &mut Typist| typist.world.run_until(typist.world.now() + Span::secs(1));
-    wait(&mut typist);
-    let watching = typist.session.entries().len() - 1;
-    typist.types("nats kv put CONFIG db.host db1");
-    typist.types("nats kv put CONFIG mail m2");
-    typist.types("nats kv del CONFIG db.host -f");
-    wait(&mut typist);
-    let entry = &typist.session.entries()[watching];
-    let output = typist.session.render(entry, &typist.world);
+    let wait =
+        |console: &mut TestConsole| console.world.run_until(console.world.now() + Span::secs(1));
+    wait(&mut console);
+    let watching = console.session.entries().len() - 1;
+    console.types("nats kv put CONFIG db.host db1");
+    console.types("nats kv put CONFIG mail m2");
+    console.types("nats kv del CONFIG db.host -f");
+    wait(&mut console);
+    let entry = &console.session.entries()[watching];
+    let output = console.session.render(entry, &console.world);
     let said: Vec<&str> =
         output.lines.iter().map(|line| line.text.split_once("] ").expect("a date").1).collect();
     assert_eq!(
         said,
         ["PUT CONFIG > db.host: localhost", "PUT CONFIG > db.host: db1", "DELETE CONFIG > db.host"]
     );
-    typist.types("nats kv watch NOPE");
-    wait(&mut typist);
-    let last = typist.session.entries().last().expect("an entry");
-    let output = typist.session.render(last, &typist.world);
+    console.types("nats kv watch NOPE");
+    wait(&mut console);
+    let last = console.session.entries().last().expect("an entry");
+    let output = console.session.render(last, &console.world);
     let said: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
     assert_eq!(said, ["nats: error: nats: bucket not found", "'nats kv ls' lists all buckets."]);
 }
 
 #[test]
 fn buckets_are_copied_and_gathered() {
-    let mut typist = Typist::new();
-    let wait = |typist: &mut Typist| typist.world.run_until(typist.world.now() + Span::secs(3));
-    typist.types("nats kv add A");
-    typist.types("nats kv put A db.host a1");
-    let (made, _) = typist.types("nats kv add ALL --source A");
+    let mut console = TestConsole::new();
+    let wait =
+        |console: &mut TestConsole| console.world.run_until(console.world.now() + Span::secs(3));
+    console.types("nats kv add A");
+    console.types("nats kv put A db.host a1");
+    let (made, _) = console.types("nats kv add ALL --source A");
     assert!(made.contains("Source Bucket: A\n"), "{made}");
-    let (made, _) = typist.types("nats kv add COPY --mirror A");
+    let (made, _) = console.types("nats kv add COPY --mirror A");
     assert!(made.contains("Origin Bucket: A\n"), "{made}");
-    wait(&mut typist);
+    wait(&mut console);
     expect(
-        &mut typist,
+        &mut console,
         &[
             ("nats kv get ALL db.host --raw", "a1"),
             ("nats kv put ALL own x", "x"),
@@ -178,8 +180,8 @@ fn buckets_are_copied_and_gathered() {
 
 #[test]
 fn what_is_wrong_is_said_in_the_words_of_gos_client() {
-    let mut typist = Typist::new();
-    typist.types("nats kv add CONFIG");
+    let mut console = TestConsole::new();
+    console.types("nats kv add CONFIG");
     for (line, error, right) in [
         ("nats kv add a.b", "nats: invalid bucket name", "It has letters, digits, _ and - only"),
         ("nats kv put CONFIG 'a b' x", "nats: invalid key", "It has letters, digits, - _ = /"),
@@ -212,7 +214,7 @@ fn what_is_wrong_is_said_in_the_words_of_gos_client() {
             "",
         ),
     ] {
-        let (printed, state) = typist.types(line);
+        let (printed, state) = console.types(line);
         assert_eq!(state, State::Failed, "{line}: {printed}");
         assert!(printed.contains(error) && printed.contains(right), "{line}: {printed}");
     }
@@ -220,25 +222,25 @@ fn what_is_wrong_is_said_in_the_words_of_gos_client() {
 
 #[test]
 fn buckets_stand_in_the_order_of_their_size_names_in_their_own_and_values_in_verbose_lists_only() {
-    let mut typist = Typist::new();
+    let mut console = TestConsole::new();
     for line in ["nats kv add A", "nats kv put A k 'quite a long value'", "nats kv add B"] {
-        typist.types(line);
+        console.types(line);
     }
-    let (printed, _) = typist.types("nats kv ls");
+    let (printed, _) = console.types("nats kv ls");
     let place = |name: &str| printed.find(name).expect(name);
     assert!(place("│ B ") < place("│ A "), "{printed}");
-    expect(&mut typist, &[("nats kv ls A --display-value", "k"), ("nats kv ls -n", "A\nB")]);
-    let (printed, _) = typist.types("nats kv ls A -v");
+    expect(&mut console, &[("nats kv ls A --display-value", "k"), ("nats kv ls -n", "A\nB")]);
+    let (printed, _) = console.types("nats kv ls A -v");
     assert!(printed.contains("│ Key │ Created") && !printed.contains("Value"), "{printed}");
 }
 
 #[test]
 fn what_is_none_to_gos_client_is_as_if_it_were_not_given() {
-    let mut typist = Typist::new();
-    let (added, _) = typist.types("nats kv add CONFIG --history 0 --replicas 0");
+    let mut console = TestConsole::new();
+    let (added, _) = console.types("nats kv add CONFIG --history 0 --replicas 0");
     assert!(added.contains("History Kept: 1\n"), "{added}");
     expect(
-        &mut typist,
+        &mut console,
         &[
             ("nats kv create CONFIG a 1 --ttl 0s", "1"),
             ("nats kv put CONFIG b 2", "2"),
@@ -249,53 +251,53 @@ fn what_is_none_to_gos_client_is_as_if_it_were_not_given() {
 
 #[test]
 fn an_application_has_the_options_of_nats_py_and_changes_what_others_made_whole() {
-    let mut typist = Typist::new();
-    typist.types("nats kv add A --compress --metadata team=web");
-    let (refused, state) = typist.types("checkout> nats kv add B --mirror A");
+    let mut console = TestConsole::new();
+    console.types("nats kv add A --compress --metadata team=web");
+    let (refused, state) = console.types("checkout> nats kv add B --mirror A");
     assert_eq!(state, State::Failed);
     assert_eq!(
         refused,
         "nats: error: nats: unexpected keyword argument 'mirror'; Go's client knows it, and so does the console"
     );
     for option in ["--source A", "--compress", "--metadata a=b"] {
-        let (refused, _) = typist.types(&format!("checkout> nats kv add B {option}"));
+        let (refused, _) = console.types(&format!("checkout> nats kv add B {option}"));
         assert!(refused.contains("unexpected keyword argument"), "{option}: {refused}");
     }
-    let (edited, _) = typist.types("checkout> nats kv edit A --history 3");
+    let (edited, _) = console.types("checkout> nats kv edit A --history 3");
     assert!(
         edited.contains("History Kept: 3\n") && edited.contains("Compressed: true\n"),
         "{edited}"
     );
-    let (info, _) = typist.types("nats stream info KV_A");
+    let (info, _) = console.types("nats stream info KV_A");
     assert!(info.contains("team: web"), "{info}");
-    typist.types("nats kv add B");
-    typist.types("nats kv put B late x");
-    let (edited, _) = typist.types("nats kv edit B --source A");
+    console.types("nats kv add B");
+    console.types("nats kv put B late x");
+    let (edited, _) = console.types("nats kv edit B --source A");
     assert!(edited.contains("Source Bucket: A\n"), "{edited}");
-    typist.types("nats kv add COPY --mirror A");
-    let (edited, _) = typist.types("checkout> nats kv edit COPY --description 'A copy'");
+    console.types("nats kv add COPY --mirror A");
+    let (edited, _) = console.types("checkout> nats kv edit COPY --description 'A copy'");
     assert!(edited.contains("Origin Bucket: A\n"), "{edited}");
 }
 
 #[test]
 fn values_that_are_not_plain_are_shown_in_base64_but_in_watches_and_lists() {
-    let mut typist = Typist::new();
-    typist.types("nats kv add CONFIG");
-    typist.types("nats kv put CONFIG name Zoë");
-    let (got, _) = typist.types("nats kv get CONFIG name");
+    let mut console = TestConsole::new();
+    console.types("nats kv add CONFIG");
+    console.types("nats kv put CONFIG name Zoë");
+    let (got, _) = console.types("nats kv get CONFIG name");
     assert!(got.contains("\n\nWm/Dqw==\nShown in base64"), "{got}");
-    expect(&mut typist, &[("nats kv get CONFIG name --raw", "Zoë")]);
-    let (history, _) = typist.types("nats kv history CONFIG name");
+    expect(&mut console, &[("nats kv get CONFIG name --raw", "Zoë")]);
+    let (history, _) = console.types("nats kv history CONFIG name");
     assert!(history.contains("│ 4      │ Wm/Dqw== │"), "{history}");
-    let (list, _) = typist.types("nats kv ls CONFIG -v --display-value");
+    let (list, _) = console.types("nats kv ls CONFIG -v --display-value");
     assert!(list.contains("│ Zoë   │"), "{list}");
 }
 
 #[test]
 fn a_call_in_python_is_answered_with_a_command_that_can_be_run() {
-    let mut typist = Typist::new();
-    typist.types("nats kv add config");
-    let (out, state) = typist.types(r#"await kv.put("db.host", b"db-1")"#);
+    let mut console = TestConsole::new();
+    console.types("nats kv add config");
+    let (out, state) = console.types(r#"await kv.put("db.host", b"db-1")"#);
     assert_eq!(state, State::Failed);
     assert!(out.contains("nats kv put config db.host db-1"), "{out}");
 }

@@ -5,7 +5,7 @@ use crate::samples::{self, Language};
 use crate::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
 
 /// Returns two regions with their own domains, joined by a leaf link; the console is in the first.
-pub(super) fn two_regions() -> Typist {
+pub(super) fn two_regions() -> TestConsole {
     let region = |name: &str, server: &str| {
         let topology = Topology::single(name, &[server]);
         Cluster { domain: Some(name.to_owned()), ..topology.clusters[0].clone() }
@@ -16,10 +16,10 @@ pub(super) fn two_regions() -> Typist {
     topology.clients = vec![ClientSpec::new("cli", "us", Role::Console)];
     let mut world = World::new(topology).expect("a world");
     world.run_until(world.now() + Span::secs(2));
-    Typist { world, session: Session::new("cli") }
+    TestConsole { world, session: Session::new("cli") }
 }
 
-impl Typist {
+impl TestConsole {
     fn prints(&mut self, line: &str, parts: &[&str]) {
         let (out, _) = self.types(line);
         for part in parts {
@@ -30,61 +30,61 @@ impl Typist {
 
 #[test]
 fn a_mirror_of_another_domain_is_made_and_looked_at() {
-    let mut typist = two_regions();
-    typist.types("nats stream add ORDERS --subjects 'orders.>'");
-    typist.types("nats pub orders.us.new hello --count 3 -J");
+    let mut console = two_regions();
+    console.types("nats stream add ORDERS --subjects 'orders.>'");
+    console.types("nats pub orders.us.new hello --count 3 -J");
     let line = r#"nats stream add COPY --domain eu --mirror '{"name":"ORDERS","domain":"us"}'"#;
-    typist.prints(line, &["Stream COPY was created", "ORDERS, API Prefix: $JS.us.API"]);
-    typist.types("nats rtt");
-    typist.world.run_until(typist.world.now() + Span::secs(1));
-    typist.prints(
+    console.prints(line, &["Stream COPY was created", "ORDERS, API Prefix: $JS.us.API"]);
+    console.types("nats rtt");
+    console.world.run_until(console.world.now() + Span::secs(1));
+    console.prints(
         "nats stream info COPY --domain eu",
         &["Mirror Information:", "Stream Name: ORDERS", "Lag: 0", "Messages: 3"],
     );
-    typist
+    console
         .prints("nats stream report --domain eu", &["Replication Report", "│ Mirror │ $JS.us.API"]);
     let line = concat!(
         r#"nats stream add PART --source '{"name":"ORDERS","subject_transforms":["#,
         r#"{"src":"orders.us.>","dest":"part.>"}],"opt_start_seq":2}'"#
     );
-    typist.prints(line, &["ORDERS, Start Seq: 2"]);
-    typist.world.run_until(typist.world.now() + Span::secs(1));
-    typist.prints(
+    console.prints(line, &["ORDERS, Start Seq: 2"]);
+    console.world.run_until(console.world.now() + Span::secs(1));
+    console.prints(
         "nats stream info PART",
         &["Source Information:", "orders.us.> to part.>", "Messages: 2", "Last Seen:"],
     );
-    typist.prints("nats stream get PART 1", &["part.new"]);
+    console.prints("nats stream get PART 1", &["part.new"]);
     // A mirror has no subjects, so no stream captures a message published to its name.
-    typist.prints("nats pub COPY x -J --domain eu", &["no responders"]);
+    console.prints("nats pub COPY x -J --domain eu", &["no responders"]);
 }
 
 #[test]
 fn a_mirror_is_promoted() {
-    let mut typist = two_regions();
-    typist.types("nats stream add ORDERS --subjects 'orders.>'");
-    typist.types("nats stream add COPY --mirror ORDERS");
-    typist.types("nats pub orders.us.new hello -J");
-    typist.world.run_until(typist.world.now() + Span::secs(1));
-    let (out, _) = typist.types("nats stream edit COPY --no-mirror --subjects copies -f");
+    let mut console = two_regions();
+    console.types("nats stream add ORDERS --subjects 'orders.>'");
+    console.types("nats stream add COPY --mirror ORDERS");
+    console.types("nats pub orders.us.new hello -J");
+    console.world.run_until(console.world.now() + Span::secs(1));
+    let (out, _) = console.types("nats stream edit COPY --no-mirror --subjects copies -f");
     assert!(!out.contains("Mirror Information:") && out.contains("Messages: 1"), "{out}");
-    typist.prints("nats pub copies x -J", &["Stored in Stream: COPY Sequence: 2"]);
+    console.prints("nats pub copies x -J", &["Stored in Stream: COPY Sequence: 2"]);
 }
 
 #[test]
 fn code_names_the_region_that_it_is_for() {
-    let mut typist = two_regions();
+    let mut console = two_regions();
     for (line, region) in [
         ("nats stream add ORDERS --subjects 'orders.>' --domain eu", "eu"),
         ("nats kv add config --domain eu", "eu"),
         ("nats kv add config", "us"),
     ] {
-        typist.types(line);
-        let code = samples::latest(&typist.world).expect(line);
+        console.types(line);
+        let code = samples::latest(&console.world).expect(line);
         let program = code.program(Language::Python);
         assert!(program.contains(&format!("    # A server in {region}.\n")), "{program}");
         let command = code.text_within(Language::Cli, usize::MAX);
         assert_eq!(command.contains("--js-domain eu"), region == "eu", "{command}");
         // What is shown can be typed.
-        assert_eq!(typist.types(command.trim()).1, State::Done, "{command}");
+        assert_eq!(console.types(command.trim()).1, State::Done, "{command}");
     }
 }

@@ -17,12 +17,12 @@ use crate::kernel::Span;
 use crate::world::{World, scenes};
 
 /// A user of the console.
-struct Typist {
+struct TestConsole {
     world: World,
     session: Session,
 }
 
-impl Typist {
+impl TestConsole {
     fn new() -> Self {
         let world = World::new(scenes::one_order()).expect("a scene");
         Self { world, session: Session::new("cli") }

@@ -9,7 +9,7 @@ const HEX: &str = "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9
 
 #[test]
 fn a_store_is_used_as_with_the_cli() {
-    let mut typist = Typist::new();
+    let mut console = TestConsole::new();
     let lines = [
         ("nats object ls", "No Object Store buckets found"),
         (
@@ -43,7 +43,7 @@ fn a_store_is_used_as_with_the_cli() {
         ("nats object ls", "No Object Store buckets found"),
     ];
     for (line, heading) in lines {
-        let (printed, state) = typist.types(line);
+        let (printed, state) = console.types(line);
         assert!(matches!(state, State::Done | State::Listening), "{line} ({state:?}): {printed}");
         assert!(printed.contains(heading), "{line}: {printed}");
     }
@@ -51,15 +51,15 @@ fn a_store_is_used_as_with_the_cli() {
 
 #[test]
 fn a_watch_shows_what_is_there_and_what_comes() {
-    let mut typist = Typist::new();
-    typist.types("nats object add FILES");
-    typist.types("nats object put FILES blob.bin --size 300000");
-    let (_, state) = typist.types("nats object watch FILES");
+    let mut console = TestConsole::new();
+    console.types("nats object add FILES");
+    console.types("nats object put FILES blob.bin --size 300000");
+    let (_, state) = console.types("nats object watch FILES");
     assert_eq!(state, State::Listening);
-    let watch = typist.session.entries().len() - 1;
-    typist.world.run_until(typist.world.now() + Span::secs(1));
-    typist.types("nats object rm FILES blob.bin -f");
-    let Typist { world, session } = &mut typist;
+    let watch = console.session.entries().len() - 1;
+    console.world.run_until(console.world.now() + Span::secs(1));
+    console.types("nats object rm FILES blob.bin -f");
+    let TestConsole { world, session } = &mut console;
     world.run_until(world.now() + Span::secs(1));
     let entry = session.entries().get(watch).expect("a watch");
     let printed: Vec<String> =
@@ -73,8 +73,8 @@ fn a_watch_shows_what_is_there_and_what_comes() {
 
 #[test]
 fn the_block_of_a_bucket_is_the_clis() {
-    let mut typist = Typist::new();
-    let (printed, _) = typist.types("nats object add FILES --ttl 1h --storage memory");
+    let mut console = TestConsole::new();
+    let (printed, _) = console.types("nats object add FILES --ttl 1h --storage memory");
     let (_, block) = printed.split_once('\n').expect("more lines");
     let expected = "
 Configuration:
@@ -98,9 +98,9 @@ Cluster Information:
 
 #[test]
 fn errors_are_those_of_the_cli() {
-    let mut typist = Typist::new();
-    typist.types("nats object add FILES --max-bucket-size 200KB");
-    typist.types("nats object put FILES hello.txt --text hello");
+    let mut console = TestConsole::new();
+    console.types("nats object add FILES --max-bucket-size 200KB");
+    console.types("nats object put FILES hello.txt --text hello");
     for (line, expected) in [
         ("nats object info FILES nothing", "nats: error: nats: object not found"),
         ("nats object get NOPE x", "nats: error: nats: bucket not found"),
@@ -127,7 +127,7 @@ fn errors_are_those_of_the_cli() {
         ("nats object put FILES x --text y --chunk-size -1", "--chunk-size has to be between"),
         ("nats object put FILES huge --size 65MB", "nats: error: an object may have 64 MiB here"),
     ] {
-        let (printed, state) = typist.types(line);
+        let (printed, state) = console.types(line);
         assert_eq!(state, State::Failed, "{line}: {printed}");
         assert!(printed.contains(expected), "{line}: {printed}");
     }
@@ -135,20 +135,20 @@ fn errors_are_those_of_the_cli() {
 
 #[test]
 fn a_file_that_was_given_to_the_console_can_be_put_and_got() {
-    let mut typist = Typist::new();
-    typist.types("nats object add FILES");
+    let mut console = TestConsole::new();
+    console.types("nats object add FILES");
     let content = Content::file("photo.png", vec![7u8; 200_000]);
     let Content::File(file) = &content else { panic!("no file") };
-    typist.session.offer(Arc::clone(file));
-    let Typist { world, session } = &typist;
+    console.session.offer(Arc::clone(file));
+    let TestConsole { world, session } = &console;
     assert_eq!(session.complete("nats object put FILES ph", world).options, ["photo.png "]);
-    typist.types("nats object put FILES photo.png");
-    let Typist { world, session } = &typist;
+    console.types("nats object put FILES photo.png");
+    let TestConsole { world, session } = &console;
     assert_eq!(session.complete("nats object add --", world).options.len(), 9);
     assert_eq!(session.complete("nats object info F", world).options, ["FILES "]);
     assert_eq!(session.complete("nats object get FILES p", world).options, ["photo.png "]);
-    typist.types("nats object get FILES photo.png");
-    let Typist { world, session } = &typist;
+    console.types("nats object get FILES photo.png");
+    let TestConsole { world, session } = &console;
     let entry = session.entries().last().expect("a line");
     let got = session.got(entry, world).expect("an object");
     assert_eq!(digest(&got.chunks), file.digest);
@@ -160,10 +160,10 @@ fn a_file_that_was_given_to_the_console_can_be_put_and_got() {
 
 #[test]
 fn what_gos_client_can_and_its_cli_cannot_is_a_line_of_ours() {
-    let mut typist = Typist::new();
-    typist.types("nats object add FILES");
-    typist.types("nats object add OTHER");
-    typist.types("nats object put FILES a.txt --text hello --description 'A greeting'");
+    let mut console = TestConsole::new();
+    console.types("nats object add FILES");
+    console.types("nats object add OTHER");
+    console.types("nats object put FILES a.txt --text hello --description 'A greeting'");
     for (line, wanted) in [
         ("nats object rename FILES a.txt b.txt", "Object information for FILES > b.txt"),
         ("nats object info FILES b.txt", "Description: A greeting"),
@@ -179,7 +179,7 @@ fn what_gos_client_can_and_its_cli_cannot_is_a_line_of_ours() {
         ("nats object put FILES c.txt --text c", "FILES > c.txt"),
         ("nats object rename FILES c.txt b.txt", "an object already exists with that name"),
     ] {
-        let (printed, _) = typist.types(line);
+        let (printed, _) = console.types(line);
         assert!(printed.contains(wanted), "{line}: {printed}");
     }
 }

@@ -6,8 +6,8 @@ use crate::client::{Call, Draft};
 use crate::world::Input;
 
 /// Returns the output without the IDs of connections.
-fn traced(typist: &mut Typist, line: &str) -> String {
-    let (out, state) = typist.types(line);
+fn traced(console: &mut TestConsole, line: &str) -> String {
+    let (out, state) = console.types(line);
     assert_eq!(state, State::Done, "{out}");
     let mut text = String::new();
     for part in out.split_inclusive("id:") {
@@ -18,7 +18,7 @@ fn traced(typist: &mut Typist, line: &str) -> String {
 
 #[test]
 fn the_way_of_a_message_is_printed_as_the_cli_does() {
-    let mut typist = Typist::new();
+    let mut console = TestConsole::new();
     let expected = r#"Tracing message route to subject orders.new
 
 Client "cli" cid: cluster:"us-east" server:"n2" version:"2.15.1"
@@ -35,27 +35,27 @@ Egress Count:
      Router: 1
   JetStream: 1
 The message was only traced. To deliver it as well, add --deliver."#;
-    assert_eq!(traced(&mut typist, "nats trace orders.new hello"), expected);
-    let stored = |typist: &Typist| {
-        typist.world.stream(0, "ORDERS").unwrap().best().unwrap().stream.store().len()
+    assert_eq!(traced(&mut console, "nats trace orders.new hello"), expected);
+    let stored = |console: &TestConsole| {
+        console.world.stream(0, "ORDERS").unwrap().best().unwrap().stream.store().len()
     };
-    let before = stored(&typist);
+    let before = stored(&console);
     let out = traced(
-        &mut typist,
+        &mut console,
         "nats trace orders.new hello --deliver -T -H Nats-Expected-Stream:ORDERS",
     );
     assert!(out.contains("orders.new with delivery to the final destination\n"), "{out}");
     assert!(out.contains("\n[0s] --> Router \"n3\" rid:\n    [500µs] Router \"n2\""), "{out}");
     assert!(!out.contains("only traced"), "{out}");
-    assert_eq!(stored(&typist), before + 1);
+    assert_eq!(stored(&console), before + 1);
 }
 
 #[test]
 fn a_message_that_goes_nowhere_says_so() {
-    let mut typist = Typist::new();
-    let out = traced(&mut typist, "nats trace nobody");
+    let mut console = TestConsole::new();
+    let out = traced(&mut console, "nats trace nobody");
     assert!(out.contains("version:\"2.15.1\"\n--X No active interest\n\nLegend"), "{out}");
-    let out = traced(&mut typist, "nats trace orders.new -H Nats-Expected-Last-Sequence:7777");
+    let out = traced(&mut console, "nats trace orders.new -H Nats-Expected-Last-Sequence:7777");
     assert!(
         out.contains("--J JetStream action:\"refused\" stream:\"ORDERS\"\n--X Error: last seq"),
         "{out}"
@@ -64,17 +64,17 @@ fn a_message_that_goes_nowhere_says_so() {
 
 #[test]
 fn a_message_is_followed_to_another_region() {
-    let mut typist = two_regions();
-    typist.types("nats stream add COPY --domain eu --subjects 'copy.*'");
-    typist.world.run_until(typist.world.now() + Span::secs(1));
+    let mut console = two_regions();
+    console.types("nats stream add COPY --domain eu --subjects 'copy.*'");
+    console.world.run_until(console.world.now() + Span::secs(1));
     let expected = r#"server:"n1" version:"2.15.1"
 ~~> Leafnode "n2" lid:
     Leafnode "n1" lid: server:"n2" version:"2.15.1"
     --J JetStream action:"stored" stream:"COPY" subject:"copy.a"
 "#;
-    let out = traced(&mut typist, "nats trace copy.a");
+    let out = traced(&mut console, "nats trace copy.a");
     assert!(out.contains(expected), "{out}");
-    let out = traced(&mut typist, "nats trace '$JS.eu.API.INFO'");
+    let out = traced(&mut console, "nats trace '$JS.eu.API.INFO'");
     let service = r#"
         Mapping subject:"$JS.API.INFO"
         Service Import from:"$JS.API.INFO" to:"$JS.API.INFO" account:"$SYS"
@@ -85,21 +85,21 @@ fn a_message_is_followed_to_another_region() {
 /// A silent server is waited for no longer than --timeout.
 #[test]
 fn who_has_told_nothing_is_named() {
-    let mut typist = Typist::new();
-    typist.types("fault pause us-east/n3");
-    let before = typist.world.now();
-    let out = traced(&mut typist, "nats trace orders.new --timeout 2s");
+    let mut console = TestConsole::new();
+    console.types("fault pause us-east/n3");
+    let before = console.world.now();
+    let out = traced(&mut console, "nats trace orders.new --timeout 2s");
     assert!(out.contains("\nn3 has not told what it did with the message.\n"), "{out}");
-    let took = typist.world.now().since(before);
+    let took = console.world.now().since(before);
     assert!(Span::secs(2) < took && took < Span::secs(4), "{took:?}");
 }
 
 /// Any client can publish to the subject of the traces.
 #[test]
 fn what_only_looks_like_a_trace_does_no_harm() {
-    let mut typist = Typist::new();
-    let inbox = format!("{}{}", crate::console::TRACES, typist.world.now().nanos());
-    let Typist { world, session } = &mut typist;
+    let mut console = TestConsole::new();
+    let inbox = format!("{}{}", crate::console::TRACES, console.world.now().nanos());
+    let TestConsole { world, session } = &mut console;
     for input in session.enter("nats trace orders.new", world) {
         world.give(&input).unwrap();
     }

@@ -6,7 +6,7 @@ use super::Kind;
 
 /// A kind of thing that has attributes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Noun {
+pub enum SelectorKind {
     /// `stream CLUSTER/STREAM`
     Stream,
     /// `message CLUSTER/STREAM SEQUENCE`; for the sequence also `first` and `last`.
@@ -29,7 +29,7 @@ pub enum Noun {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Attribute {
     /// The kind of thing that has it.
-    pub noun: Noun,
+    pub noun: SelectorKind,
     /// Its name.
     pub name: &'static str,
     /// The kind of its value.
@@ -42,35 +42,40 @@ pub struct Attribute {
     pub help: &'static str,
 }
 
-const fn attribute(noun: Noun, name: &'static str, kind: Kind, help: &'static str) -> Attribute {
+const fn attribute(
+    noun: SelectorKind,
+    name: &'static str,
+    kind: Kind,
+    help: &'static str,
+) -> Attribute {
     Attribute { noun, name, kind, argument: "", counts: false, help }
 }
 
-const fn flag(noun: Noun, name: &'static str, help: &'static str) -> Attribute {
+const fn flag(noun: SelectorKind, name: &'static str, help: &'static str) -> Attribute {
     attribute(noun, name, Kind::Flag, help)
 }
 
-const fn text(noun: Noun, name: &'static str, help: &'static str) -> Attribute {
+const fn text(noun: SelectorKind, name: &'static str, help: &'static str) -> Attribute {
     attribute(noun, name, Kind::Text, help)
 }
 
-const fn span(noun: Noun, name: &'static str, help: &'static str) -> Attribute {
+const fn span(noun: SelectorKind, name: &'static str, help: &'static str) -> Attribute {
     attribute(noun, name, Kind::Span, help)
 }
 
 /// Creates a number that only the configuration or the servers change.
-const fn number(noun: Noun, name: &'static str, help: &'static str) -> Attribute {
+const fn number(noun: SelectorKind, name: &'static str, help: &'static str) -> Attribute {
     attribute(noun, name, Kind::Number, help)
 }
 
 /// Creates a number that changes with every action.
-const fn count(noun: Noun, name: &'static str, help: &'static str) -> Attribute {
+const fn count(noun: SelectorKind, name: &'static str, help: &'static str) -> Attribute {
     Attribute { counts: true, ..attribute(noun, name, Kind::Number, help) }
 }
 
 /// Creates a yes-or-no attribute with an argument: a subject or another stream.
 const fn relation(
-    noun: Noun,
+    noun: SelectorKind,
     name: &'static str,
     argument: &'static str,
     help: &'static str,
@@ -80,123 +85,176 @@ const fn relation(
 
 /// All attributes. `docs/lessons.md` explains each; a test checks this.
 pub const ATTRIBUTES: &[Attribute] = &[
-    flag(Noun::Stream, "exists", "whether the stream exists"),
-    count(Noun::Stream, "messages", "how many messages it holds"),
-    count(Noun::Stream, "bytes", "how many bytes its messages take"),
-    count(Noun::Stream, "first", "the sequence of its first message"),
-    count(Noun::Stream, "last", "the last sequence it assigned, even if that message is gone"),
-    count(Noun::Stream, "subjects", "how many different subjects its messages have"),
-    count(Noun::Stream, "deleted", "how many messages are missing between its first and its last"),
-    count(Noun::Stream, "consumers", "how many consumers it has"),
-    text(Noun::Stream, "leader", "the server that leads it, as CLUSTER/SERVER"),
-    number(Noun::Stream, "replicas", "how many servers have a copy"),
-    number(Noun::Stream, "complete", "how many running servers have a complete copy"),
-    number(Noun::Stream, "follows", "how many of its mirror and sources are connected"),
+    flag(SelectorKind::Stream, "exists", "whether the stream exists"),
+    count(SelectorKind::Stream, "messages", "how many messages it holds"),
+    count(SelectorKind::Stream, "bytes", "how many bytes its messages take"),
+    count(SelectorKind::Stream, "first", "the sequence of its first message"),
+    count(
+        SelectorKind::Stream,
+        "last",
+        "the last sequence it assigned, even if that message is gone",
+    ),
+    count(SelectorKind::Stream, "subjects", "how many different subjects its messages have"),
+    count(
+        SelectorKind::Stream,
+        "deleted",
+        "how many messages are missing between its first and its last",
+    ),
+    count(SelectorKind::Stream, "consumers", "how many consumers it has"),
+    text(SelectorKind::Stream, "leader", "the server that leads it, as CLUSTER/SERVER"),
+    number(SelectorKind::Stream, "replicas", "how many servers have a copy"),
+    number(SelectorKind::Stream, "complete", "how many running servers have a complete copy"),
+    number(SelectorKind::Stream, "follows", "how many of its mirror and sources are connected"),
     number(
-        Noun::Stream,
+        SelectorKind::Stream,
         "lag",
         "how many messages its mirror or sources still had to send, as `nats stream info` reports it",
     ),
     number(
-        Noun::Stream,
+        SelectorKind::Stream,
         "behind",
         "how many messages of its mirror or sources it really lacks, even if they cannot be reached",
     ),
-    span(Noun::Stream, "silent", "how long it has heard nothing from its mirror or a source"),
-    relation(Noun::Stream, "takes", "SUBJECT", "whether it listens on this subject"),
+    span(
+        SelectorKind::Stream,
+        "silent",
+        "how long it has heard nothing from its mirror or a source",
+    ),
+    relation(SelectorKind::Stream, "takes", "SUBJECT", "whether it listens on this subject"),
     relation(
-        Noun::Stream,
+        SelectorKind::Stream,
         "copies",
         "SUBJECT",
         "whether its mirror or a source copies messages on this subject",
     ),
-    relation(Noun::Stream, "mirrors", "CLUSTER/STREAM", "whether it is a mirror of this stream"),
     relation(
-        Noun::Stream,
+        SelectorKind::Stream,
+        "mirrors",
+        "CLUSTER/STREAM",
+        "whether it is a mirror of this stream",
+    ),
+    relation(
+        SelectorKind::Stream,
         "sources",
         "CLUSTER/STREAM",
         "whether this stream is one of its sources",
     ),
-    text(Noun::Stream, "retention", "its retention policy: `limits`, `interest` or `workqueue`"),
+    text(
+        SelectorKind::Stream,
+        "retention",
+        "its retention policy: `limits`, `interest` or `workqueue`",
+    ),
     number(
-        Noun::Stream,
+        SelectorKind::Stream,
         "max-messages",
         "how many messages it can hold, or none if there is no limit",
     ),
-    number(Noun::Stream, "max-bytes", "how many bytes it can hold, or none"),
+    number(SelectorKind::Stream, "max-bytes", "how many bytes it can hold, or none"),
     number(
-        Noun::Stream,
+        SelectorKind::Stream,
         "max-per-subject",
         "how many messages it can hold per subject, or none; for a bucket, its history",
     ),
-    span(Noun::Stream, "max-age", "how long it keeps a message, or none"),
-    flag(Noun::Message, "exists", "whether the stream still holds it"),
-    text(Noun::Message, "subject", "its subject"),
-    text(Noun::Message, "text", "its payload"),
-    count(Noun::Message, "sequence", "its sequence, for `first` and `last`"),
-    flag(Noun::Consumer, "exists", "whether the consumer exists"),
-    count(Noun::Consumer, "pending", "how many messages it has not delivered yet"),
+    span(SelectorKind::Stream, "max-age", "how long it keeps a message, or none"),
+    flag(SelectorKind::Message, "exists", "whether the stream still holds it"),
+    text(SelectorKind::Message, "subject", "its subject"),
+    text(SelectorKind::Message, "text", "its payload"),
+    count(SelectorKind::Message, "sequence", "its sequence, for `first` and `last`"),
+    flag(SelectorKind::Consumer, "exists", "whether the consumer exists"),
+    count(SelectorKind::Consumer, "pending", "how many messages it has not delivered yet"),
     count(
-        Noun::Consumer,
+        SelectorKind::Consumer,
         "ack-pending",
         "how many messages it has delivered and waits to see acknowledged",
     ),
-    count(Noun::Consumer, "redelivered", "how many of those it has delivered more than once"),
-    number(Noun::Consumer, "waiting", "how many pull requests are waiting for messages"),
-    count(Noun::Consumer, "delivered", "the last stream sequence it delivered"),
-    count(Noun::Consumer, "deliveries", "how many deliveries it has made, repeats included"),
-    count(Noun::Consumer, "floor", "the sequence up to which every message is acknowledged"),
-    text(Noun::Consumer, "leader", "the server that leads it, as CLUSTER/SERVER"),
-    relation(Noun::Consumer, "takes", "SUBJECT", "whether its filter matches this subject"),
-    text(Noun::Consumer, "ack", "its ack policy: `none`, `all` or `explicit`"),
-    span(Noun::Consumer, "ack-wait", "how long it waits for an ack before it delivers again"),
+    count(
+        SelectorKind::Consumer,
+        "redelivered",
+        "how many of those it has delivered more than once",
+    ),
+    number(SelectorKind::Consumer, "waiting", "how many pull requests are waiting for messages"),
+    count(SelectorKind::Consumer, "delivered", "the last stream sequence it delivered"),
+    count(
+        SelectorKind::Consumer,
+        "deliveries",
+        "how many deliveries it has made, repeats included",
+    ),
+    count(
+        SelectorKind::Consumer,
+        "floor",
+        "the sequence up to which every message is acknowledged",
+    ),
+    text(SelectorKind::Consumer, "leader", "the server that leads it, as CLUSTER/SERVER"),
+    relation(SelectorKind::Consumer, "takes", "SUBJECT", "whether its filter matches this subject"),
+    text(SelectorKind::Consumer, "ack", "its ack policy: `none`, `all` or `explicit`"),
+    span(
+        SelectorKind::Consumer,
+        "ack-wait",
+        "how long it waits for an ack before it delivers again",
+    ),
     number(
-        Noun::Consumer,
+        SelectorKind::Consumer,
         "max-deliver",
         "how often it delivers a message at most, or none if there is no limit",
     ),
     number(
-        Noun::Consumer,
+        SelectorKind::Consumer,
         "max-ack-pending",
         "how many messages may wait for an ack at the same time, or none",
     ),
-    text(Noun::Server, "state", "`up`, `down` or `paused`"),
-    flag(Noun::App, "exists", "whether the app exists"),
-    text(Noun::App, "state", "`up`, `down` or `paused`"),
-    text(Noun::App, "server", "the server it is connected to"),
-    count(Noun::App, "open", "how many of its requests are still waiting for an answer"),
-    count(Noun::App, "received", "how many messages it has received"),
-    count(Noun::App, "published", "how many messages its publisher has published"),
-    count(Noun::App, "in-hand", "how many messages a worker has fetched and not yet acknowledged"),
-    count(Noun::App, "working-on", "the sequence of the message a worker is working on, or none"),
-    count(Noun::App, "finished", "how many messages a worker has acknowledged"),
-    count(Noun::App, "given-back", "how many messages a worker has answered with a NAK"),
-    count(Noun::App, "terminated", "how many messages a worker has terminated"),
-    text(Noun::App, "says", "the status it shows in the picture, such as `db.host = db5`"),
-    text(Noun::App, "got", "the value it got when it last read a key, or none"),
-    text(Noun::App, "error", "the error of its last bucket or object store call, or none"),
-    flag(Noun::Key, "exists", "whether the key has a value"),
-    text(Noun::Key, "value", "its value, or none"),
-    count(Noun::Key, "revision", "the revision of its last change, deletes included"),
-    text(Noun::Key, "operation", "what its last change was: `put`, `del`, `purge` or `expired`"),
+    text(SelectorKind::Server, "state", "`up`, `down` or `paused`"),
+    flag(SelectorKind::App, "exists", "whether the app exists"),
+    text(SelectorKind::App, "state", "`up`, `down` or `paused`"),
+    text(SelectorKind::App, "server", "the server it is connected to"),
+    count(SelectorKind::App, "open", "how many of its requests are still waiting for an answer"),
+    count(SelectorKind::App, "received", "how many messages it has received"),
+    count(SelectorKind::App, "published", "how many messages its publisher has published"),
+    count(
+        SelectorKind::App,
+        "in-hand",
+        "how many messages a worker has fetched and not yet acknowledged",
+    ),
+    count(
+        SelectorKind::App,
+        "working-on",
+        "the sequence of the message a worker is working on, or none",
+    ),
+    count(SelectorKind::App, "finished", "how many messages a worker has acknowledged"),
+    count(SelectorKind::App, "given-back", "how many messages a worker has answered with a NAK"),
+    count(SelectorKind::App, "terminated", "how many messages a worker has terminated"),
+    text(SelectorKind::App, "says", "the status it shows in the picture, such as `db.host = db5`"),
+    text(SelectorKind::App, "got", "the value it got when it last read a key, or none"),
+    text(SelectorKind::App, "error", "the error of its last bucket or object store call, or none"),
+    flag(SelectorKind::Key, "exists", "whether the key has a value"),
+    text(SelectorKind::Key, "value", "its value, or none"),
+    count(SelectorKind::Key, "revision", "the revision of its last change, deletes included"),
+    text(
+        SelectorKind::Key,
+        "operation",
+        "what its last change was: `put`, `del`, `purge` or `expired`",
+    ),
     flag(
-        Noun::Key,
+        SelectorKind::Key,
         "updated",
         "whether its last change was an update or a create: it named the revision that it replaces",
     ),
-    count(Noun::Key, "history", "how many of its changes the bucket keeps"),
-    count(Noun::Store, "objects", "how many objects it lists"),
-    count(Noun::Store, "orphans", "how many chunks it holds that belong to no object"),
-    flag(Noun::Object, "exists", "whether the object exists and is not deleted"),
-    flag(Noun::Object, "deleted", "whether it is marked as deleted"),
-    number(Noun::Object, "size", "its size in bytes, as its meta message says"),
-    number(Noun::Object, "chunks", "how many chunks it should have, as its meta message says"),
-    number(Noun::Object, "held", "how many of its chunks are really there"),
-    text(Noun::Object, "digest", "its digest, as its meta message says"),
-    text(Noun::Object, "description", "its description, or none"),
+    count(SelectorKind::Key, "history", "how many of its changes the bucket keeps"),
+    count(SelectorKind::Store, "objects", "how many objects it lists"),
+    count(SelectorKind::Store, "orphans", "how many chunks it holds that belong to no object"),
+    flag(SelectorKind::Object, "exists", "whether the object exists and is not deleted"),
+    flag(SelectorKind::Object, "deleted", "whether it is marked as deleted"),
+    number(SelectorKind::Object, "size", "its size in bytes, as its meta message says"),
+    number(
+        SelectorKind::Object,
+        "chunks",
+        "how many chunks it should have, as its meta message says",
+    ),
+    number(SelectorKind::Object, "held", "how many of its chunks are really there"),
+    text(SelectorKind::Object, "digest", "its digest, as its meta message says"),
+    text(SelectorKind::Object, "description", "its description, or none"),
 ];
 
-impl Noun {
+impl SelectorKind {
     /// All kinds: the keyword, the kind, and the form of the names after the keyword.
     pub(super) const ALL: [(&'static str, Self, &'static str); 8] = [
         ("stream", Self::Stream, "CLUSTER/STREAM"),

@@ -11,13 +11,13 @@ use crate::nats::LAST_SUBJECT_SEQUENCE;
 use crate::world::bucket::Revision;
 use crate::world::{StreamView, World};
 
-use super::thing::{Thing, is_name};
-use super::{Value, look};
+use super::selector::{Selector, is_name};
+use super::{Value, lookup};
 
 /// Returns an attribute of a key in a cluster's bucket.
 pub(super) fn key(world: &World, at: (&str, &str, &str), attribute: &str) -> Value {
     let (cluster, bucket, key) = at;
-    let view = look::find(world, cluster, &format!("KV_{bucket}"));
+    let view = lookup::find(world, cluster, &format!("KV_{bucket}"));
     let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
     let subject = format!("$KV.{bucket}.{key}");
     let last = store.and_then(|store| store.last_of(&subject));
@@ -53,7 +53,7 @@ fn operation(message: &Arc<StoredMessage>) -> &'static str {
 /// Returns an attribute of an object in a cluster's store.
 pub(super) fn object(world: &World, at: (&str, &str, &str), attribute: &str) -> Value {
     let (cluster, bucket, object) = at;
-    let view = look::find(world, cluster, &name::stream(bucket));
+    let view = lookup::find(world, cluster, &name::stream(bucket));
     let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
     let meta = store.and_then(|store| {
         let message = store.last_of(&name::meta(bucket, object))?;
@@ -80,39 +80,39 @@ fn buckets<'a>(
     bucket: &'a str,
     prefix: &'a str,
 ) -> impl Iterator<Item = (String, String, StreamView<'a>)> {
-    look::streams(world, in_cluster, "*").filter_map(move |(cluster, view)| {
+    lookup::streams(world, in_cluster, "*").filter_map(move |(cluster, view)| {
         let name = view.name.strip_prefix(prefix).filter(|name| is_name(bucket, name))?.to_owned();
         Some((cluster, name, view))
     })
 }
 
 /// Returns the matching keys that have a message.
-pub(super) fn keys(world: &World, cluster: &str, bucket: &str, wanted: &str) -> Vec<Thing> {
+pub(super) fn keys(world: &World, cluster: &str, bucket: &str, wanted: &str) -> Vec<Selector> {
     let mut all = Vec::new();
     for (cluster, bucket, view) in buckets(world, cluster, bucket, "KV_") {
         let Some(best) = view.best() else { continue };
         let (prefix, pattern) = (format!("$KV.{bucket}."), format!("$KV.{bucket}.{wanted}"));
         let subjects = best.stream.store().subjects(&pattern);
         let keys = subjects.filter_map(|(subject, _)| subject.strip_prefix(&*prefix));
-        all.extend(keys.map(|key| Thing::Key(cluster.clone(), bucket.clone(), key.to_owned())));
+        all.extend(keys.map(|key| Selector::Key(cluster.clone(), bucket.clone(), key.to_owned())));
     }
     all
 }
 
 /// Returns the matching stores.
-pub(super) fn stores(world: &World, cluster: &str, store: &str) -> Vec<Thing> {
+pub(super) fn stores(world: &World, cluster: &str, store: &str) -> Vec<Selector> {
     let all = buckets(world, cluster, store, "OBJ_");
-    all.map(|(cluster, store, _)| Thing::Store(cluster, store)).collect()
+    all.map(|(cluster, store, _)| Selector::Store(cluster, store)).collect()
 }
 
 /// Returns the matching objects that have a meta message.
-pub(super) fn objects(world: &World, cluster: &str, store: &str, wanted: &str) -> Vec<Thing> {
+pub(super) fn objects(world: &World, cluster: &str, store: &str, wanted: &str) -> Vec<Selector> {
     let mut all = Vec::new();
     for (cluster, bucket, view) in buckets(world, cluster, store, "OBJ_") {
         let Some(best) = view.best() else { continue };
         let metas = metas(best.stream.store(), &bucket).into_iter();
         let own = metas.filter(|info| is_name(wanted, &info.name));
-        all.extend(own.map(|info| Thing::Object(cluster.clone(), bucket.clone(), info.name)));
+        all.extend(own.map(|info| Selector::Object(cluster.clone(), bucket.clone(), info.name)));
     }
     all
 }
@@ -126,7 +126,7 @@ fn metas(store: &MessageStore, bucket: &str) -> Vec<ObjectInfo> {
 
 /// Returns an attribute of a cluster's store.
 pub(super) fn store(world: &World, cluster: &str, bucket: &str, attribute: &str) -> Value {
-    let view = look::find(world, cluster, &name::stream(bucket));
+    let view = lookup::find(world, cluster, &name::stream(bucket));
     let Some(store) = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store())
     else {
         return Value::None;

@@ -8,7 +8,7 @@ use crate::world::World;
 
 /// Something a learner can look at: in the picture, in the inspector, at a console.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Looked {
+pub enum ViewedItem {
     /// A server.
     Server(ProcId),
     /// An app.
@@ -68,7 +68,7 @@ pub struct Context {
     /// The world at that moment.
     pub before: World,
     /// The things the learner has looked at since.
-    pub looked: Vec<Looked>,
+    pub looked: Vec<ViewedItem>,
 }
 
 impl Context {

@@ -156,11 +156,11 @@ fn name(event: &Event) -> Option<&'static str> {
             client::Note::Disconnected { .. } => "disconnected",
             client::Note::Received { .. } => "received",
             client::Note::Retried { .. } => "retried",
-            client::Note::Turn { turn, .. } => match turn {
-                client::Turn::Leads => "leads",
-                client::Turn::StepsDown => "steps-down",
-                client::Turn::Reloads => "reloads",
-                client::Turn::Loses => "too-late",
+            client::Note::KvAppEvent { turn, .. } => match turn {
+                client::KvAppEvent::Leads => "leads",
+                client::KvAppEvent::StepsDown => "steps-down",
+                client::KvAppEvent::Reloads => "reloads",
+                client::KvAppEvent::Loses => "too-late",
             },
             client::Note::WorkStarted { .. } => "took",
             client::Note::WorkEnded { .. } => "finished",

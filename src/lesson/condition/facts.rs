@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::world::World;
 
 use super::attributes::ATTRIBUTES;
-use super::thing::{Property, Thing};
+use super::selector::{Property, Selector};
 use super::value::{Kind, Value};
 
 /// Returns all numbers and texts among the attributes of a world's streams, consumers, keys and objects, each
@@ -13,10 +13,10 @@ use super::value::{Kind, Value};
 pub fn facts(world: &World) -> BTreeMap<String, String> {
     let any = || "*".to_owned();
     let kinds = [
-        Thing::Stream(any(), any()),
-        Thing::Consumer(any(), any(), any()),
-        Thing::Key(any(), any(), ">".to_owned()),
-        Thing::Object(any(), any(), any()),
+        Selector::Stream(any(), any()),
+        Selector::Consumer(any(), any(), any()),
+        Selector::Key(any(), any(), ">".to_owned()),
+        Selector::Object(any(), any(), any()),
     ];
     let mut all = BTreeMap::new();
     for thing in kinds.iter().flat_map(|kind| kind.found(world)) {

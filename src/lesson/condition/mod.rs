@@ -10,23 +10,23 @@ mod bucket;
 mod context;
 mod events;
 mod facts;
-mod look;
-mod looked;
+mod lookup;
 mod parse;
 mod query;
+mod selector;
 mod settings;
-mod thing;
 mod value;
+mod viewed;
 
 use crate::kernel::Time;
 use crate::world::World;
 
-pub use attributes::{ATTRIBUTES, Attribute, Noun};
-pub use context::{Context, Looked};
+pub use attributes::{ATTRIBUTES, Attribute, SelectorKind};
+pub use context::{Context, ViewedItem};
 pub use events::EVENTS;
 pub use facts::facts;
 pub use query::Query;
-pub use thing::{Place, Property, Thing};
+pub use selector::{MessagePosition, Property, Selector};
 pub use value::{Kind, Operator, Value};
 
 /// The right side of a comparison.
@@ -135,7 +135,7 @@ impl Condition {
 
 impl Test {
     /// Returns the same test for one thing, if it is about any of several.
-    fn of(&self, thing: &Thing) -> Self {
+    fn of(&self, thing: &Selector) -> Self {
         Self { left: self.left.of(thing), ..self.clone() }
     }
 

@@ -1,6 +1,6 @@
 //! Parses a condition.
 
-use super::thing::Property;
+use super::selector::Property;
 use super::{Condition, Kind, Operator, Query, Term, Test, Value};
 
 /// The keywords that begin a query; a right side that begins with one is a query, anything else is a value.

@@ -5,17 +5,17 @@ use std::fmt;
 use crate::lesson::error::unknown;
 use crate::world::{Event, World};
 
-use super::attributes::Noun;
+use super::attributes::SelectorKind;
 use super::events::{self, EVENTS};
-use super::looked;
-use super::thing::{Property, Thing};
+use super::selector::{Property, Selector};
+use super::viewed;
 use super::{Context, Kind, Value};
 
 /// A query of the world.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Query {
     /// A property of a thing.
-    Of(Thing, Property),
+    Of(Selector, Property),
     /// The number of events since the step began, or since the task or question appeared.
     Event {
         /// The event's name.
@@ -26,7 +26,7 @@ pub enum Query {
     /// The virtual time since then.
     Elapsed,
     /// True if the learner has looked at a thing since then.
-    Looked(Thing),
+    Looked(Selector),
 }
 
 impl Query {
@@ -50,23 +50,23 @@ impl Query {
             }
             ("event", []) => Err("an event needs its name: event stored ORDERS".to_owned()),
             ("looked", [name, names @ ..]) => {
-                let noun = Noun::named(name)?;
+                let noun = SelectorKind::named(name)?;
                 if names.len() != noun.usage().split(' ').count() {
                     return Err(format!("write: looked {name} {}", noun.usage()));
                 }
-                Ok(Self::Looked(Thing::parse(noun, names)?))
+                Ok(Self::Looked(Selector::parse(noun, names)?))
             }
             ("looked", []) => {
                 Err("write what was looked at: looked stream us-east/ORDERS".to_owned())
             }
             (name, rest) => {
-                let noun = Noun::named(name)?;
+                let noun = SelectorKind::named(name)?;
                 let names = noun.usage().split(' ').count();
                 if rest.len() <= names {
                     return Err(format!("write: {name} {} ATTRIBUTE", noun.usage()));
                 }
                 let (names, rest) = rest.split_at(names);
-                Ok(Self::Of(Thing::parse(noun, names)?, Property::parse(noun, rest)?))
+                Ok(Self::Of(Selector::parse(noun, names)?, Property::parse(noun, rest)?))
             }
         }
     }
@@ -89,7 +89,7 @@ impl Query {
                 Value::Number(events::count(world, kind, words, context.event))
             }
             Self::Elapsed => Value::Span(world.now().since(context.at)),
-            Self::Looked(thing) => Value::Flag(looked::at(world, context, thing)),
+            Self::Looked(thing) => Value::Flag(viewed::at(world, context, thing)),
         }
     }
 
@@ -102,7 +102,7 @@ impl Query {
     }
 
     /// Returns the same query for one thing, if it asks for any of several.
-    pub(super) fn of(&self, thing: &Thing) -> Self {
+    pub(super) fn of(&self, thing: &Selector) -> Self {
         match self {
             Self::Of(_, property) => Self::Of(thing.clone(), property.clone()),
             other => other.clone(),
@@ -110,7 +110,7 @@ impl Query {
     }
 
     /// Returns the matching things in this world, if it may ask for several.
-    pub(super) fn found(&self, world: &World) -> Option<Vec<Thing>> {
+    pub(super) fn found(&self, world: &World) -> Option<Vec<Selector>> {
         match self {
             Self::Of(thing, _) if thing.is_any() => Some(thing.found(world)),
             _ => None,

@@ -6,8 +6,8 @@ use crate::nats::subject;
 use crate::world::{StreamView, World};
 
 use super::Value;
-use super::look;
-use super::thing::Property;
+use super::lookup;
+use super::selector::Property;
 
 /// Returns an attribute from a stream's configuration.
 pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) -> Option<Value> {
@@ -16,7 +16,7 @@ pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) 
     let is = |origin: &StreamSource| {
         let cluster = world.origin_cluster(view.cluster, origin);
         let name =
-            cluster.map(|cluster| format!("{}/{}", look::cluster(world, cluster), origin.name));
+            cluster.map(|cluster| format!("{}/{}", lookup::cluster(world, cluster), origin.name));
         name.is_some_and(|name| name == wanted)
     };
     Some(match property.attribute.name {

@@ -99,14 +99,14 @@ fn every_attribute_and_event_can_be_asked_for() {
             _ => format!("{} us-east/TASKS", attribute.name),
         };
         let text = match attribute.noun {
-            Noun::Stream => format!("stream us-east/ORDERS {name}"),
-            Noun::Message => format!("message us-east/ORDERS 1 {name}"),
-            Noun::Consumer => format!("consumer us-east/ORDERS/all {name}"),
-            Noun::Server => format!("server us-east/n1 {name}"),
-            Noun::App => format!("app audit {name}"),
-            Noun::Key => format!("key us-east/config db.host {name}"),
-            Noun::Store => format!("store us-east/assets {name}"),
-            Noun::Object => format!("object us-east/assets 'a logo.png' {name}"),
+            SelectorKind::Stream => format!("stream us-east/ORDERS {name}"),
+            SelectorKind::Message => format!("message us-east/ORDERS 1 {name}"),
+            SelectorKind::Consumer => format!("consumer us-east/ORDERS/all {name}"),
+            SelectorKind::Server => format!("server us-east/n1 {name}"),
+            SelectorKind::App => format!("app audit {name}"),
+            SelectorKind::Key => format!("key us-east/config db.host {name}"),
+            SelectorKind::Store => format!("store us-east/assets {name}"),
+            SelectorKind::Object => format!("object us-east/assets 'a logo.png' {name}"),
         };
         let condition = Condition::parse(&text, 1).unwrap_or_else(|why| panic!("{text}: {why}"));
         let answer = condition.tests[0].left.answer(&world, &context(&world));
@@ -171,7 +171,7 @@ fn a_key_is_what_its_last_message_makes_it() {
 
 #[test]
 fn an_application_has_an_error_whatever_it_was_that_went_wrong() {
-    use crate::client::kv::{Act, Op};
+    use crate::client::kv::{Op, OpKind};
     let mut world = world();
     let mut tell = |call: Call, wanted: &str| {
         let input = Input::Call { client: "checkout".to_owned(), call };
@@ -181,16 +181,16 @@ fn an_application_has_an_error_whatever_it_was_that_went_wrong() {
         assert!(holds(&world, &text), "{text}");
     };
     let kv = |op: Op| Call::Kv(Box::new(op));
-    tell(kv(Op::new(Act::Add, "b")), "none");
-    tell(kv(Op::key(Act::Put, "b", "k").value("1")), "none");
-    tell(kv(Op::key(Act::Get, "b", "other")), "'nats: key not found'");
-    tell(kv(Op::key(Act::Update, "b", "k").revision(7)), "'nats: wrong last sequence: 1'");
-    tell(kv(Op::key(Act::Create, "b", "k")), "'nats: wrong last sequence: 1'");
-    tell(kv(Op::new(Act::Remove, "b")), "none");
+    tell(kv(Op::new(OpKind::Add, "b")), "none");
+    tell(kv(Op::key(OpKind::Put, "b", "k").value("1")), "none");
+    tell(kv(Op::key(OpKind::Get, "b", "other")), "'nats: key not found'");
+    tell(kv(Op::key(OpKind::Update, "b", "k").revision(7)), "'nats: wrong last sequence: 1'");
+    tell(kv(Op::key(OpKind::Create, "b", "k")), "'nats: wrong last sequence: 1'");
+    tell(kv(Op::new(OpKind::Remove, "b")), "none");
     // It knows the bucket, which was deleted: no stream captures the message.
-    tell(kv(Op::key(Act::Put, "b", "k").value("2")), "'nats: no response from stream'");
+    tell(kv(Op::key(OpKind::Put, "b", "k").value("2")), "'nats: no response from stream'");
     tell(
-        kv(Op::key(Act::Put, "b", "a b")),
+        kv(Op::key(OpKind::Put, "b", "a b")),
         "'nats: invalid key: letters, digits, - _ = / and single dots inside, not \"a b\"'",
     );
 }

@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 
 use crate::client::Behaviour;
 use crate::kernel::Ratio;
-use crate::lesson::error::{Read, unknown};
+use crate::lesson::error::{ParseResult, unknown};
 use crate::nats::json::{self, FromJson};
 use crate::nats::time::parse_duration;
 use crate::world::{ClientSpec, Role};
@@ -17,7 +17,7 @@ const KINDS: &[&str] = &Behaviour::KINDS;
 const CLIENT: &str = "client";
 
 /// Parses the line of a new app.
-pub(super) fn app(number: u32, line: &str) -> Read<ClientSpec> {
+pub(super) fn app(number: u32, line: &str) -> ParseResult<ClientSpec> {
     let wrong = |what: String| (number, what);
     let words = shlex::split(line).ok_or_else(|| wrong("a quote is not closed".to_owned()))?;
     let [name, place, kind, knobs @ ..] = words.as_slice() else {
@@ -74,7 +74,7 @@ fn button(knobs: &mut Vec<(String, String)>) -> Result<(String, String), String>
 }
 
 /// Parses `APP KNOB=VALUE…`, the line that changes knobs of an app.
-pub(super) fn turned(number: u32, line: &str) -> Read<(String, Vec<(String, String)>)> {
+pub(super) fn turned(number: u32, line: &str) -> ParseResult<(String, Vec<(String, String)>)> {
     let words = shlex::split(line).ok_or((number, "a quote is not closed".to_owned()))?;
     match words.as_slice() {
         [app, knobs @ ..] if !knobs.is_empty() => {

@@ -2,13 +2,13 @@
 
 use crate::kernel::Span;
 use crate::lesson::condition::{Condition, Query, Value};
-use crate::lesson::error::{Read, unknown};
-use crate::lesson::model::{Ask, Choice, Goal, PATIENCE, Part, Until};
+use crate::lesson::error::{ParseResult, unknown};
+use crate::lesson::model::{Choice, Goal, PATIENCE, Part, Prediction, Until};
 use crate::lesson::model::{Panel, Show};
 use crate::lesson::prose;
 use crate::nats::time::parse_duration;
 
-use super::{Line, deed, snippet};
+use super::{Line, action, snippet};
 
 const BLOCKS: &[&str] =
     &["run", "app", "set", "fault", "until", "check", "ask", "goal", "code", "show"];
@@ -20,7 +20,7 @@ fn said<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {
 }
 
 /// Parses what a step shows besides what its items imply: `event NAME WORDS…` and `panel NAME`.
-pub(super) fn show(number: u32, lines: &[Line<'_>], show: &mut Show) -> Read<()> {
+pub(super) fn show(number: u32, lines: &[Line<'_>], show: &mut Show) -> ParseResult<()> {
     let lines = said(lines);
     if lines.is_empty() {
         return Err((number, "nothing is in this show block".to_owned()));
@@ -48,7 +48,7 @@ pub(super) fn show(number: u32, lines: &[Line<'_>], show: &mut Show) -> Read<()>
 }
 
 /// Parses a block: the words after its fence, the number of that line, and the lines inside.
-pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> Read<Part> {
+pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let (kind, rest) = info.split_once(' ').unwrap_or((info, ""));
     let lines = said(lines);
     if !BLOCKS.contains(&kind) {
@@ -59,12 +59,12 @@ pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> Read<Part> {
     }
     match kind {
         "run" => {
-            let typist = match rest.trim().split_once('=') {
+            let console_client = match rest.trim().split_once('=') {
                 None if rest.trim().is_empty() => None,
                 Some(("as", app)) => Some(app),
                 _ => return Err((number, format!("write run, or run as=APP, not {info:?}"))),
             };
-            doing(kind, &lines, typist)
+            doing(kind, &lines, console_client)
         }
         _ if !rest.trim().is_empty() => {
             Err((number, format!("a {kind} block takes nothing after its name, not {rest:?}")))
@@ -74,26 +74,28 @@ pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> Read<Part> {
         "check" => Ok(Part::Check(conditions(&lines)?)),
         "ask" => ask(number, &lines),
         "goal" => goal(number, &lines),
-        _ => Ok(Part::Code(lines.iter().map(|line| snippet::read(*line)).collect::<Read<_>>()?)),
+        _ => Ok(Part::Code(
+            lines.iter().map(|line| snippet::read(*line)).collect::<ParseResult<_>>()?,
+        )),
     }
 }
 
-fn doing(kind: &str, lines: &[Line<'_>], typist: Option<&str>) -> Read<Part> {
-    let mut deeds = Vec::new();
+fn doing(kind: &str, lines: &[Line<'_>], console_client: Option<&str>) -> ParseResult<Part> {
+    let mut actions = Vec::new();
     for (number, line) in lines {
-        deeds.push(deed::of_kind(kind, *number, line, typist)?);
+        actions.push(action::of_kind(kind, *number, line, console_client)?);
     }
-    Ok(Part::Do(deeds))
+    Ok(Part::Do(actions))
 }
 
-fn conditions(lines: &[Line<'_>]) -> Read<Vec<Condition>> {
+fn conditions(lines: &[Line<'_>]) -> ParseResult<Vec<Condition>> {
     let read =
         |(number, line): &Line<'_>| Condition::parse(line, *number).map_err(|why| (*number, why));
     lines.iter().map(read).collect()
 }
 
 /// Removes `within: 30s` from the lines and returns its value, or the default.
-fn within(lines: &mut Vec<Line<'_>>) -> Read<Span> {
+fn within(lines: &mut Vec<Line<'_>>) -> ParseResult<Span> {
     let Some(place) = lines.iter().position(|(_, line)| line.starts_with("within:")) else {
         return Ok(PATIENCE);
     };
@@ -103,7 +105,7 @@ fn within(lines: &mut Vec<Line<'_>>) -> Read<Span> {
     span.map(Span).ok_or_else(|| (number, format!("within is written 30s, not {text:?}")))
 }
 
-fn until(number: u32, lines: &[Line<'_>]) -> Read<Part> {
+fn until(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let mut lines = lines.to_vec();
     let within = within(&mut lines)?;
     if lines.is_empty() {
@@ -117,7 +119,7 @@ fn value<'a>(line: &'a str, key: &str) -> Option<&'a str> {
     line.strip_prefix(key)?.strip_prefix(':').map(str::trim)
 }
 
-fn ask(number: u32, lines: &[Line<'_>]) -> Read<Part> {
+fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let mut question = String::new();
     let (mut choices, mut expected, mut answer) = (Vec::new(), None, None);
     for &(line, text) in lines {
@@ -166,22 +168,27 @@ fn ask(number: u32, lines: &[Line<'_>]) -> Read<Part> {
     if choices.iter().enumerate().any(same) {
         return Err((number, "two choices have the same value".to_owned()));
     }
-    Ok(Part::Ask(Ask { question: prose::words(&question, number)?, expected, answer, choices }))
+    Ok(Part::Ask(Prediction {
+        question: prose::words(&question, number)?,
+        expected,
+        answer,
+        choices,
+    }))
 }
 
-fn goal(number: u32, lines: &[Line<'_>]) -> Read<Part> {
+fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let mut lines = lines.to_vec();
     let within = within(&mut lines)?;
     let mut task = String::new();
-    let (mut when, mut hint, mut deeds) = (Vec::new(), None, Vec::new());
+    let (mut when, mut hint, mut actions) = (Vec::new(), None, Vec::new());
     for (line, text) in lines {
         if let Some(condition) = value(text, "when") {
             when.push(Condition::parse(condition, line).map_err(|why| (line, why))?);
         } else if let Some(words) = value(text, "hint") {
             hint = Some(prose::words(words, line)?);
         } else if let Some(text) = value(text, "do") {
-            deeds.push(deed::any(line, text)?);
-        } else if when.is_empty() && hint.is_none() && deeds.is_empty() {
+            actions.push(action::any(line, text)?);
+        } else if when.is_empty() && hint.is_none() && actions.is_empty() {
             task.push_str(if task.is_empty() { "" } else { " " });
             task.push_str(text);
         } else {
@@ -195,8 +202,8 @@ fn goal(number: u32, lines: &[Line<'_>]) -> Read<Part> {
     if when.is_empty() {
         return Err(missing("when: CONDITION"));
     }
-    if deeds.is_empty() {
+    if actions.is_empty() {
         return Err(missing("do: run …, which does it for the learner"));
     }
-    Ok(Part::Goal(Goal { task: prose::words(&task, number)?, when, hint, deeds, within }))
+    Ok(Part::Goal(Goal { task: prose::words(&task, number)?, when, hint, actions, within }))
 }

@@ -1,13 +1,13 @@
-//! Parses a lesson's text into a [`Lesson`]: front matter, beats, prose and fenced blocks.
+//! Parses a lesson's text into a [`Lesson`]: front matter, steps, prose and fenced blocks.
 
+mod action;
 pub(super) mod app;
 mod block;
-mod deed;
-mod front;
+mod front_matter;
 mod snippet;
 
-use crate::lesson::error::{LessonError, Read};
-use crate::lesson::model::{Beat, Item, Lesson, Part, Show};
+use crate::lesson::error::{LessonError, ParseResult};
+use crate::lesson::model::{Item, Lesson, Part, Show, Step};
 use crate::lesson::prose::{self, Block};
 
 /// A line and its number.
@@ -23,7 +23,7 @@ impl Lesson {
     }
 }
 
-fn read(file: &str, text: &str) -> Read<Lesson> {
+fn read(file: &str, text: &str) -> ParseResult<Lesson> {
     let lines: Vec<Line<'_>> =
         text.lines().enumerate().map(|(n, line)| (n as u32 + 1, line.trim_end())).collect();
     let Some((&(1, "---"), rest)) = lines.split_first() else {
@@ -32,12 +32,12 @@ fn read(file: &str, text: &str) -> Read<Lesson> {
     let Some(end) = rest.iter().position(|(_, line)| *line == "---") else {
         return Err((1, "the front matter is not closed with ---".to_owned()));
     };
-    let front = front::read(file, &rest[..end])?;
-    Ok(Lesson { beats: beats(&rest[end + 1..])?, ..front })
+    let front = front_matter::read(file, &rest[..end])?;
+    Ok(Lesson { steps: steps(&rest[end + 1..])?, ..front })
 }
 
-fn beats(lines: &[Line<'_>]) -> Read<Vec<Beat>> {
-    let mut beats: Vec<Beat> = Vec::new();
+fn steps(lines: &[Line<'_>]) -> ParseResult<Vec<Step>> {
+    let mut steps: Vec<Step> = Vec::new();
     let mut rest = lines;
     while let Some((&(number, line), after)) = rest.split_first() {
         rest = after;
@@ -46,17 +46,17 @@ fn beats(lines: &[Line<'_>]) -> Read<Vec<Beat>> {
         }
         if let Some(title) = line.strip_prefix("## ") {
             let title = title.trim().to_owned();
-            beats.push(Beat { title, line: number, items: Vec::new(), show: Show::default() });
+            steps.push(Step { title, line: number, items: Vec::new(), show: Show::default() });
             continue;
         }
         if line.starts_with('#') {
             return Err((
                 number,
-                "a beat begins with ## and its heading; there are no others".to_owned(),
+                "a step begins with ## and its heading; there are no others".to_owned(),
             ));
         }
-        let Some(beat) = beats.last_mut() else {
-            return Err((number, "before the first beat (## HEADING) there is nothing".to_owned()));
+        let Some(step) = steps.last_mut() else {
+            return Err((number, "before the first step (## HEADING) there is nothing".to_owned()));
         };
         let part = if let Some(info) = line.strip_prefix("```") {
             let Some(end) = rest.iter().position(|(_, line)| *line == "```") else {
@@ -65,7 +65,7 @@ fn beats(lines: &[Line<'_>]) -> Read<Vec<Beat>> {
             let inside = &rest[..end];
             rest = &rest[end + 1..];
             if info.trim() == "show" {
-                block::show(number, inside, &mut beat.show)?;
+                block::show(number, inside, &mut step.show)?;
                 continue;
             }
             block::read(info.trim(), number, inside)?
@@ -76,15 +76,15 @@ fn beats(lines: &[Line<'_>]) -> Read<Vec<Beat>> {
             rest = &rest[more..];
             Part::Prose(block(&lines)?)
         };
-        beat.items.push(Item { line: number, part });
+        step.items.push(Item { line: number, part });
     }
-    match beats.iter().find(|beat| beat.items.is_empty()) {
-        Some(empty) => Err((empty.line, "nothing is in this beat".to_owned())),
-        None if beats.is_empty() => Err((
+    match steps.iter().find(|step| step.items.is_empty()) {
+        Some(empty) => Err((empty.line, "nothing is in this step".to_owned())),
+        None if steps.is_empty() => Err((
             lines.last().map_or(1, |(n, _)| *n),
-            "a lesson needs a beat: ## HEADING".to_owned(),
+            "a lesson needs a step: ## HEADING".to_owned(),
         )),
-        None => Ok(beats),
+        None => Ok(steps),
     }
 }
 
@@ -93,7 +93,7 @@ fn ends_prose(line: &str) -> bool {
 }
 
 /// Parses a paragraph or a list.
-fn block(lines: &[Line<'_>]) -> Read<Block> {
+fn block(lines: &[Line<'_>]) -> ParseResult<Block> {
     let bullet = |line: &str| line.trim_start().starts_with("- ");
     if !lines.first().is_some_and(|(_, line)| bullet(line)) {
         let (number, text) = joined(lines);
@@ -111,7 +111,7 @@ fn block(lines: &[Line<'_>]) -> Read<Block> {
         }
     }
     let items = items.iter().map(|(number, text)| prose::words(text, *number));
-    Ok(Block::List(items.collect::<Read<_>>()?))
+    Ok(Block::List(items.collect::<ParseResult<_>>()?))
 }
 
 /// Joins lines to one text, and returns it with the number of the first.

@@ -1,6 +1,6 @@
 //! Parses the calls that a `code` block shows.
 
-use crate::lesson::error::{Read, unknown};
+use crate::lesson::error::{ParseResult, unknown};
 use crate::nats::subject::is_valid_pattern;
 use crate::samples::{KeyCall, ObjectCall, Snippet, WorkAnswer};
 
@@ -21,7 +21,7 @@ const SNIPPETS: &[&str] = &[
 ];
 
 /// Parses one call.
-pub(super) fn read((number, line): Line<'_>) -> Read<Snippet> {
+pub(super) fn read((number, line): Line<'_>) -> ParseResult<Snippet> {
     let words: Vec<&str> = line.split_whitespace().collect();
     let path = |path: &str| match path.split_once('/') {
         Some((cluster, name)) => Ok((cluster.to_owned(), name.to_owned())),
@@ -81,7 +81,7 @@ pub(super) fn read((number, line): Line<'_>) -> Read<Snippet> {
 }
 
 /// Returns the item with this name.
-fn one_of<T: Copy>(line: u32, what: &str, name: &str, all: &[(&str, T)]) -> Read<T> {
+fn one_of<T: Copy>(line: u32, what: &str, name: &str, all: &[(&str, T)]) -> ParseResult<T> {
     let known = all.iter().find(|(known, _)| *known == name).map(|(_, one)| *one);
     known.ok_or_else(|| (line, unknown(what, name, all.iter().map(|(name, _)| *name))))
 }

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::console::{self, Change, Parsed};
-use crate::lesson::model::Act;
+use crate::lesson::model::ActionKind;
 use crate::world::Input;
 
 const GOOD: &str = r#"---
@@ -108,8 +108,8 @@ fn a_whole_lesson_is_read() {
     let clients: Vec<&str> = lesson.topology.clients.iter().map(|c| c.name.as_str()).collect();
     assert_eq!(clients, ["shop", "ear", "cli"]);
     assert_eq!(lesson.setup.len(), 1);
-    assert_eq!(lesson.beats.len(), 2);
-    let first = &lesson.beats[0];
+    assert_eq!(lesson.steps.len(), 2);
+    let first = &lesson.steps[0];
     assert_eq!((first.title.as_str(), first.line, first.items.len()), ("First", 19, 5));
     let Part::Prose(Block::Paragraph(words)) = &first.items[0].part else { panic!("prose") };
     assert_eq!(prose::plain(words), "Some words about ORDERS.");
@@ -118,20 +118,20 @@ fn a_whole_lesson_is_read() {
     let Part::Ask(ask) = &first.items[2].part else { panic!("a prediction") };
     assert_eq!((ask.choices.len(), ask.expected), (2, 1));
     assert_eq!(prose::plain(&ask.choices[1].label), "two, surely");
-    let Part::Do(deeds) = &first.items[3].part else { panic!("deeds") };
+    let Part::Do(actions) = &first.items[3].part else { panic!("deeds") };
     assert_eq!(
-        deeds.iter().map(|deed| deed.act.clone()).collect::<Vec<_>>(),
+        actions.iter().map(|action| action.kind.clone()).collect::<Vec<_>>(),
         [
-            Act::Type("shop> nats pub orders.new hello".to_owned()),
-            Act::Type("cli> nats pub orders.new hello".to_owned()),
+            ActionKind::Type("shop> nats pub orders.new hello".to_owned()),
+            ActionKind::Type("cli> nats pub orders.new hello".to_owned()),
         ]
     );
     let Part::Until(until) = &first.items[4].part else { panic!("until") };
     assert_eq!((until.conditions.len(), until.within.as_millis()), (1, 5_000));
     assert_eq!(until.conditions[0].line, 42);
-    let Part::Goal(goal) = &lesson.beats[1].items[0].part else { panic!("a goal") };
+    let Part::Goal(goal) = &lesson.steps[1].items[0].part else { panic!("a goal") };
     assert!(goal.hint.is_some() && goal.when.len() == 1);
-    assert!(matches!(goal.deeds[0].act, Act::Change(Change::Leader { .. })));
+    assert!(matches!(goal.actions[0].kind, ActionKind::Change(Change::Leader { .. })));
 }
 
 #[test]
@@ -149,9 +149,9 @@ fn clusters_can_be_joined() {
 #[test]
 fn an_app_can_be_removed() {
     let lesson = read(&GOOD.replacen("fault crash leader us-east/ORDERS", "fault remove shop", 1));
-    let Part::Goal(goal) = &lesson.beats[1].items[0].part else { panic!("a goal") };
+    let Part::Goal(goal) = &lesson.steps[1].items[0].part else { panic!("a goal") };
     let removed = Input::RemoveClient { client: "shop".to_owned() };
-    assert_eq!(goal.deeds[0].act, Act::Give(removed));
+    assert_eq!(goal.actions[0].kind, ActionKind::Input(removed));
 }
 
 /// Lessons use the console's words for faults, but flags need no dashes.
@@ -172,11 +172,11 @@ fn a_fault_is_what_it_is_at_the_console() {
     ] {
         let new = format!("fault {here}");
         let lesson = read(&GOOD.replacen("fault crash leader us-east/ORDERS", &new, 1));
-        let Part::Goal(goal) = &lesson.beats[1].items[0].part else { panic!("a goal") };
+        let Part::Goal(goal) = &lesson.steps[1].items[0].part else { panic!("a goal") };
         let Ok(Parsed::Run(line)) = console::parse(there) else { panic!("{there}") };
-        let own = match &goal.deeds[0].act {
-            Act::Give(input) => Change::Give(input.clone()),
-            Act::Change(change) => change.clone(),
+        let own = match &goal.actions[0].kind {
+            ActionKind::Input(input) => Change::Input(input.clone()),
+            ActionKind::Change(change) => change.clone(),
             other => panic!("{here}: {other:?}"),
         };
         assert_eq!(Change::read(&line), Some(Ok(own)), "{here}");
@@ -210,7 +210,7 @@ fn what_is_wrong_is_told_with_file_and_line_and_what_would_be_right() {
         ("queue=ears", "crew=ears", 14, "expected 'running' or 'source'"),
         ("stream add ORDERS", "stream ad ORDERS", 16, "expected command"),
         ("## First", "# First", 19, "begins with ##"),
-        ("## First\n", "\n", 21, "before the first beat"),
+        ("## First\n", "\n", 21, "before the first step"),
         ("[x] 2", "[ ] 2", 28, "no choice marked"),
         ("- [ ] 1", "- 1", 30, "a choice is written"),
         ("answer: stream us-east/ORDERS messages\n", "", 28, "no answer"),

@@ -2,14 +2,14 @@
 //!
 //! It keeps a log of marks, which record what happened in the lesson, each with its position in history. The
 //! text to show at any moment follows from the log and the position, so it goes back when history does.
-//! Inputs are given only once: the lesson continues only at the end of its branch ([`Play::poll`]).
+//! Inputs are given only once: the lesson continues only at the end of its branch ([`Playthrough::poll`]).
 //!
 //! The log belongs to one branch of history. If the learner goes back and reaches a goal in another way, the
-//! new branch becomes the lesson's ([`Play::forget_after`]); if they try something outside the lesson, the
+//! new branch becomes the lesson's ([`Playthrough::forget_after`]); if they try something outside the lesson, the
 //! caller keeps that on a separate branch.
 
+mod actions;
 mod reader;
-mod work;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,11 +18,11 @@ use crate::console::Session;
 use crate::kernel::{EventId, EventKind, Span, Time};
 use crate::world::{Input, StreamView, World};
 
-use super::condition::{Condition, Context, Looked, Value};
-use super::model::{Ask, Lesson, Part};
+use super::condition::{Condition, Context, Value, ViewedItem};
+use super::model::{Lesson, Part, Prediction};
 
-pub use reader::{Asked, Standing};
-use work::Work;
+use actions::ActionQueue;
+pub use reader::{ItemState, PredictionState};
 
 /// The longest time for which the effects of a reached task spread to the other servers, before the lesson
 /// stops the clock.
@@ -30,7 +30,7 @@ const SPREAD: Span = Span::secs(1);
 
 /// An entry in a lesson's log.
 #[derive(Debug, Clone)]
-pub struct Mark {
+pub struct LogEntry {
     /// The position of history.
     pub position: u64,
     /// The virtual time.
@@ -38,15 +38,15 @@ pub struct Mark {
     /// The world as it was.
     pub world: World,
     /// The event.
-    pub step: Step,
+    pub event: LessonEvent,
 }
 
 /// The kinds of events in a lesson.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Step {
-    /// A beat began.
+pub enum LessonEvent {
+    /// A step began.
     Entered(usize),
-    /// An item of the beat is over: it was read, carried out, fulfilled or reached.
+    /// An item of the step is over: it was read, carried out, fulfilled or reached.
     Passed(usize),
     /// The engine answered a prediction.
     Answered(usize, Value),
@@ -63,59 +63,59 @@ pub enum Step {
 
 /// The next thing a lesson needs.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Move {
+pub enum PollResult {
     /// The caller must give these inputs to the world now, in order, then poll again.
-    Give(Vec<Input>),
+    Apply(Vec<Input>),
     /// It waits.
-    Wait(Waiting),
+    Wait(WaitReason),
 }
 
 /// The reason why a lesson waits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Waiting {
+pub enum WaitReason {
     /// The engine: time has to pass.
     Engine,
-    /// The learner must choose a prediction: this item of the beat.
+    /// The learner must choose a prediction: this item of the step.
     Choice(usize),
-    /// The learner must do a task: this item of the beat.
+    /// The learner must do a task: this item of the step.
     Goal(usize),
-    /// The learner must go on to the next beat.
+    /// The learner must go on to the next step.
     Next,
     /// The lesson is over.
     End,
-    /// A condition was not met in time; the lesson continues only from an earlier beat.
+    /// A condition was not met in time; the lesson continues only from an earlier step.
     Stuck,
 }
 
 /// A lesson being played.
 #[derive(Debug, Clone)]
-pub struct Play {
+pub struct Playthrough {
     lesson: Arc<Lesson>,
     session: Session,
-    log: Vec<Mark>,
+    log: Vec<LogEntry>,
     /// The number of marks that the reader has passed.
     seen: usize,
     /// The position of history that `seen` was last set for.
     followed: u64,
     /// The highest number of marks ever shown to the reader; text that was shown stays.
     shown: usize,
-    /// The predictions, by beat and item; an inner nothing if the reader declined to choose.
+    /// The predictions, by step and item; an inner nothing if the reader declined to choose.
     chosen: BTreeMap<(usize, usize), Option<usize>>,
     /// The actions in progress.
-    work: Option<Work>,
+    work: Option<ActionQueue>,
     /// The time when the lesson began to wait for the current item.
     waits_since: Option<Time>,
     /// The length of the trace at the last check, and the reason for waiting then.
-    looked: Option<(u64, Waiting)>,
+    looked: Option<(u64, WaitReason)>,
     /// The time of the next check, even if nothing happens before.
     wakes: Option<Time>,
     /// The things the learner has looked at since the current item appeared.
-    looks: Vec<Looked>,
+    looks: Vec<ViewedItem>,
     /// The time until which the effects of a reached task may spread; none if they have.
     spreads_until: Option<Time>,
 }
 
-impl Play {
+impl Playthrough {
     /// Starts a lesson in its initial world.
     pub fn new(lesson: Arc<Lesson>, world: &World) -> Self {
         let mut play = Self {
@@ -133,7 +133,7 @@ impl Play {
             looks: Vec::new(),
             spreads_until: None,
         };
-        play.mark(world, Step::Entered(0));
+        play.mark(world, LessonEvent::Entered(0));
         play
     }
 
@@ -149,25 +149,25 @@ impl Play {
 
     /// Returns the world as the current step found it.
     pub fn began(&self) -> Option<&World> {
-        let entered = Step::Entered(self.beat());
-        self.log.iter().rfind(|mark| mark.step == entered).map(|mark| &mark.world)
+        let entered = LessonEvent::Entered(self.step());
+        self.log.iter().rfind(|mark| mark.event == entered).map(|mark| &mark.world)
     }
 
     /// Returns all marks, in order.
-    pub fn log(&self) -> &[Mark] {
+    pub fn log(&self) -> &[LogEntry] {
         &self.log
     }
 
     /// Returns the differences from the lesson's text so far, each with its line.
     pub fn failures(&self) -> impl Iterator<Item = (u32, &str)> {
-        self.log.iter().filter_map(|mark| match &mark.step {
-            Step::Failed { line, what, .. } => Some((*line, what.as_str())),
+        self.log.iter().filter_map(|mark| match &mark.event {
+            LessonEvent::Failed { line, what, .. } => Some((*line, what.as_str())),
             _ => None,
         })
     }
 
     /// Records that the learner looked at something. Poll the lesson afterwards, as after any action.
-    pub fn look(&mut self, looked: Looked) {
+    pub fn look(&mut self, looked: ViewedItem) {
         if !self.looks.contains(&looked) {
             self.looks.push(looked);
             self.looked = None;
@@ -176,36 +176,36 @@ impl Play {
 
     /// Returns the next thing to do, at the end of the lesson's branch. Call it after every step of the world
     /// and after everything the learner does; the returned inputs must be given to the world.
-    pub fn poll(&mut self, world: &World) -> Move {
+    pub fn poll(&mut self, world: &World) -> PollResult {
         if let Some(waiting) = self.still_waits(world) {
-            return Move::Wait(waiting);
+            return PollResult::Wait(waiting);
         }
         let waiting = loop {
             if let Some(inputs) = self.work_on(world) {
                 if !inputs.is_empty() {
                     self.looked = None;
-                    return Move::Give(inputs);
+                    return PollResult::Apply(inputs);
                 }
-                break Waiting::Engine;
+                break WaitReason::Engine;
             }
             if self.spreads(world) {
-                break Waiting::Engine;
+                break WaitReason::Engine;
             }
-            let (beat, item) = self.place();
+            let (step, item) = self.place();
             let lesson = Arc::clone(&self.lesson);
-            let Some(current) = lesson.beats.get(beat) else { break Waiting::End };
+            let Some(current) = lesson.steps.get(step) else { break WaitReason::End };
             let Some(current) = current.items.get(item) else {
-                let last = beat + 1 == lesson.beats.len();
-                break if last { Waiting::End } else { Waiting::Next };
+                let last = step + 1 == lesson.steps.len();
+                break if last { WaitReason::End } else { WaitReason::Next };
             };
-            match self.take(world, (beat, item), &current.part) {
+            match self.take(world, (step, item), &current.part) {
                 None => {}
                 Some(waiting) => break waiting,
             }
         };
         self.looked = Some((world.sim().trace().len(), waiting));
         self.wakes = self.next_wake(world);
-        Move::Wait(waiting)
+        PollResult::Wait(waiting)
     }
 
     /// Returns whether the effects of a reached task have yet to reach some replicas. What the page shows
@@ -218,33 +218,39 @@ impl Play {
     }
 
     /// Starts or continues an item; returns the reason if it must wait.
-    fn take(&mut self, world: &World, at: (usize, usize), part: &Part) -> Option<Waiting> {
+    fn take(&mut self, world: &World, at: (usize, usize), part: &Part) -> Option<WaitReason> {
         match part {
             Part::Prose(_) | Part::Code(_) => self.pass(world, at),
-            Part::Do(deeds) => {
+            Part::Do(actions) => {
                 if self.is_worked_off(at) {
                     self.pass(world, at);
                 } else {
-                    self.work = Some(Work::new(at, deeds.clone()));
+                    self.work = Some(ActionQueue::new(at, actions.clone()));
                 }
             }
             Part::Until(until) => {
-                return self.wait_for(world, at, &until.conditions, until.within, Waiting::Engine);
+                return self.wait_for(
+                    world,
+                    at,
+                    &until.conditions,
+                    until.within,
+                    WaitReason::Engine,
+                );
             }
             Part::Check(conditions) => {
                 for (line, what) in self.broken(world, conditions) {
-                    self.mark(world, Step::Failed { item: at.1, line, what });
+                    self.mark(world, LessonEvent::Failed { item: at.1, line, what });
                 }
                 self.pass(world, at);
             }
             Part::Ask(_) => {
                 if !self.chosen.contains_key(&at) {
-                    return Some(Waiting::Choice(at.1));
+                    return Some(WaitReason::Choice(at.1));
                 }
                 self.pass(world, at);
             }
             Part::Goal(goal) => {
-                let waiting = Waiting::Goal(at.1);
+                let waiting = WaitReason::Goal(at.1);
                 if !self.is_worked_off(at) {
                     if !self.all_hold(world, &goal.when) {
                         return Some(waiting);
@@ -265,15 +271,15 @@ impl Play {
         at: (usize, usize),
         conditions: &[Condition],
         within: Span,
-        waiting: Waiting,
-    ) -> Option<Waiting> {
+        waiting: WaitReason,
+    ) -> Option<WaitReason> {
         if self.all_hold(world, conditions) {
             self.pass(world, at);
             return None;
         }
-        if matches!(self.log.last().map(|mark| &mark.step), Some(Step::Failed { item, .. }) if *item == at.1)
+        if matches!(self.log.last().map(|mark| &mark.event), Some(LessonEvent::Failed { item, .. }) if *item == at.1)
         {
-            return Some(Waiting::Stuck);
+            return Some(WaitReason::Stuck);
         }
         let since = *self.waits_since.get_or_insert(world.now());
         if world.now().since(since) <= within {
@@ -281,13 +287,13 @@ impl Play {
         }
         for (line, what) in self.broken(world, conditions) {
             let what = format!("{what}, after {within} of waiting");
-            self.mark(world, Step::Failed { item: at.1, line, what });
+            self.mark(world, LessonEvent::Failed { item: at.1, line, what });
         }
-        Some(Waiting::Stuck)
+        Some(WaitReason::Stuck)
     }
 
     /// Returns the reason for waiting if nothing has happened that could change it.
-    fn still_waits(&mut self, world: &World) -> Option<Waiting> {
+    fn still_waits(&mut self, world: &World) -> Option<WaitReason> {
         let (events, waiting) = self.looked?;
         if self.spreads_until.is_some() || self.wakes.is_some_and(|at| at <= world.now()) {
             return None;
@@ -328,7 +334,7 @@ impl Play {
         turns.chain(late).chain(console).filter(|at| *at > world.now()).min()
     }
 
-    /// Returns the last beat that was entered, and its next item.
+    /// Returns the last step that was entered, and its next item.
     pub fn place(&self) -> (usize, usize) {
         place_after(&self.log)
     }
@@ -338,7 +344,7 @@ impl Play {
         self.context_of(world, self.place())
     }
 
-    /// Returns the context of an item of the current beat, from which it counts events and time. Tasks and
+    /// Returns the context of an item of the current step, from which it counts events and time. Tasks and
     /// questions count from the moment they appeared: earlier actions of the learner neither answer a
     /// question nor reach a goal.
     fn context_of(&self, world: &World, at: (usize, usize)) -> Context {
@@ -346,12 +352,12 @@ impl Play {
             .lesson
             .item(at)
             .is_some_and(|item| matches!(item.part, Part::Ask(_) | Part::Goal(_)));
-        let opens = |step: &Step| match step {
-            Step::Entered(_) => true,
-            Step::Passed(passed) => asks && passed + 1 == at.1,
+        let opens = |event: &LessonEvent| match event {
+            LessonEvent::Entered(_) => true,
+            LessonEvent::Passed(passed) => asks && passed + 1 == at.1,
             _ => false,
         };
-        let from = self.log.iter().rev().find(|mark| opens(&mark.step));
+        let from = self.log.iter().rev().find(|mark| opens(&mark.event));
         let context = Context::now(from.map_or(world, |mark| &mark.world));
         Context { looked: self.looks.clone(), ..context }
     }
@@ -374,42 +380,42 @@ impl Play {
     }
 
     /// Marks an item as over, and answers the predictions that this settles.
-    fn pass(&mut self, world: &World, (beat, item): (usize, usize)) {
+    fn pass(&mut self, world: &World, (step, item): (usize, usize)) {
         self.waits_since = None;
         self.work = None;
-        self.mark(world, Step::Passed(item));
+        self.mark(world, LessonEvent::Passed(item));
         let lesson = Arc::clone(&self.lesson);
-        let Some(items) = lesson.beats.get(beat).map(|beat| &beat.items) else { return };
+        let Some(items) = lesson.steps.get(step).map(|step| &step.items) else { return };
         let is_goal = items.get(item).is_some_and(|item| matches!(item.part, Part::Goal(_)));
         self.spreads_until = is_goal.then(|| world.now() + SPREAD);
         for (n, asked) in items.iter().enumerate().take(item + 1) {
             if let Part::Ask(ask) = &asked.part
                 && settles_at(items.iter().map(|item| &item.part), n) == item
             {
-                self.answer(world, (beat, n), asked.line, ask);
+                self.answer(world, (step, n), asked.line, ask);
             }
         }
     }
 
-    fn answer(&mut self, world: &World, at: (usize, usize), line: u32, ask: &Ask) {
+    fn answer(&mut self, world: &World, at: (usize, usize), line: u32, ask: &Prediction) {
         let value = ask.answer.answer(world, &self.context_of(world, at));
         let item = at.1;
         if ask.choices.iter().all(|choice| choice.value != value) {
             let what = format!("the engine answers {value}, which is none of the choices");
-            self.mark(world, Step::Failed { item, line, what });
+            self.mark(world, LessonEvent::Failed { item, line, what });
         }
-        self.mark(world, Step::Answered(item, value));
+        self.mark(world, LessonEvent::Answered(item, value));
     }
 
-    fn mark(&mut self, world: &World, step: Step) {
-        if matches!(step, Step::Entered(_) | Step::Passed(_)) {
+    fn mark(&mut self, world: &World, event: LessonEvent) {
+        if matches!(event, LessonEvent::Entered(_) | LessonEvent::Passed(_)) {
             self.looks.clear();
         }
-        self.log.push(Mark {
+        self.log.push(LogEntry {
             position: world.position(),
             at: world.now(),
             world: world.clone(),
-            step,
+            event,
         });
         self.seen = self.log.len();
         self.followed = world.position();
@@ -417,13 +423,13 @@ impl Play {
 }
 
 /// Returns the place of the item that comes after these marks.
-fn place_after(log: &[Mark]) -> (usize, usize) {
+fn place_after(log: &[LogEntry]) -> (usize, usize) {
     let mut place = (0, 0);
     for mark in log {
-        match mark.step {
-            Step::Entered(beat) => place = (beat, 0),
-            Step::Passed(item) => place.1 = item + 1,
-            Step::Answered(..) | Step::Failed { .. } => {}
+        match mark.event {
+            LessonEvent::Entered(step) => place = (step, 0),
+            LessonEvent::Passed(item) => place.1 = item + 1,
+            LessonEvent::Answered(..) | LessonEvent::Failed { .. } => {}
         }
     }
     place

@@ -3,11 +3,11 @@
 use crate::lesson::condition::Value;
 use crate::lesson::model::{Item, Part};
 
-use super::{Mark, Play, Step, Waiting, place_after};
+use super::{LessonEvent, LogEntry, Playthrough, WaitReason, place_after};
 
 /// The state of an item, for the reader.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Standing {
+pub enum ItemState {
     /// It is over.
     Over,
     /// The lesson waits for it.
@@ -18,31 +18,32 @@ pub enum Standing {
 
 /// The state of a prediction, for the reader.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Asked {
+pub struct PredictionState {
     /// The choice; an inner nothing if the reader declined to choose.
     pub chosen: Option<Option<usize>>,
     /// The engine's answer, and the index of the matching choice.
     pub answer: Option<(Value, Option<usize>)>,
 }
 
-impl Play {
+impl Playthrough {
     /// Returns the marks that the reader has passed.
-    fn behind(&self) -> &[Mark] {
+    fn behind(&self) -> &[LogEntry] {
         &self.log[..self.seen]
     }
 
-    /// Returns the reader's beat.
-    pub fn beat(&self) -> usize {
-        let entered = self.behind().iter().rev().find_map(|mark| match mark.step {
-            Step::Entered(beat) => Some(beat),
+    /// Returns the reader's step.
+    pub fn step(&self) -> usize {
+        let entered = self.behind().iter().rev().find_map(|mark| match mark.event {
+            LessonEvent::Entered(step) => Some(step),
             _ => None,
         });
         entered.unwrap_or(0)
     }
 
-    /// Returns the last beat that was entered.
+    /// Returns the last step that was entered.
     pub fn furthest(&self) -> usize {
-        self.log.iter().filter(|mark| matches!(mark.step, Step::Entered(_))).count().max(1) - 1
+        self.log.iter().filter(|mark| matches!(mark.event, LessonEvent::Entered(_))).count().max(1)
+            - 1
     }
 
     /// Returns the number of marks that the reader has passed.
@@ -67,20 +68,20 @@ impl Play {
     }
 
     /// Returns the reason why the lesson waits, if the reader is at the end of the log.
-    pub fn waiting(&self) -> Option<Waiting> {
+    pub fn waiting(&self) -> Option<WaitReason> {
         self.looked.map(|(_, waiting)| waiting).filter(|_| self.is_at_end())
     }
 
     /// Returns the reason why the lesson waits, if the reader has seen everything up to there, even if they
     /// have stepped back in history.
-    pub fn awaits(&self) -> Option<Waiting> {
+    pub fn awaits(&self) -> Option<WaitReason> {
         let has_seen_all = self.shown.max(self.seen) >= self.log.len();
         self.looked.map(|(_, waiting)| waiting).filter(|_| has_seen_all)
     }
 
-    /// Returns the marks of the reader's beat that they have seen, even if they have stepped back in history.
-    fn own(&self) -> &[Mark] {
-        let entered = |mark: &Mark| matches!(mark.step, Step::Entered(_));
+    /// Returns the marks of the reader's step that they have seen, even if they have stepped back in history.
+    fn own(&self) -> &[LogEntry] {
+        let entered = |mark: &LogEntry| matches!(mark.event, LessonEvent::Entered(_));
         let from = self.behind().iter().rposition(entered).unwrap_or(0);
         let until = self.log.iter().skip(from + 1).position(entered);
         let until = until.map_or(self.log.len(), |more| from + 1 + more);
@@ -88,66 +89,66 @@ impl Play {
         self.log.get(from..until).unwrap_or_default()
     }
 
-    /// Returns the items of the beat that the reader has seen, with their states.
-    pub fn items(&self) -> Vec<(usize, Standing)> {
+    /// Returns the items of the step that the reader has seen, with their states.
+    pub fn items(&self) -> Vec<(usize, ItemState)> {
         self.items_of(self.own())
     }
 
     /// Returns whether an open task is already done, but the reader has not seen it yet.
     pub fn is_done_unseen(&self, item: usize) -> bool {
         let unseen = self.log.iter().skip(self.shown.max(self.seen));
-        let mut own = unseen.take_while(|mark| !matches!(mark.step, Step::Entered(_)));
-        own.any(|mark| mark.step == Step::Passed(item))
+        let mut own = unseen.take_while(|mark| !matches!(mark.event, LessonEvent::Entered(_)));
+        own.any(|mark| mark.event == LessonEvent::Passed(item))
     }
 
     /// Returns the item that was passed last at the reader's place.
     pub fn here(&self) -> Option<usize> {
-        let passed = self.behind().iter().rev().map_while(|mark| match mark.step {
-            Step::Entered(_) => None,
-            Step::Passed(item) => Some(Some(item)),
+        let passed = self.behind().iter().rev().map_while(|mark| match mark.event {
+            LessonEvent::Entered(_) => None,
+            LessonEvent::Passed(item) => Some(Some(item)),
             _ => Some(None),
         });
         passed.flatten().next()
     }
 
-    fn items_of(&self, own: &[Mark]) -> Vec<(usize, Standing)> {
-        let mut items: Vec<(usize, Standing)> = Vec::new();
+    fn items_of(&self, own: &[LogEntry]) -> Vec<(usize, ItemState)> {
+        let mut items: Vec<(usize, ItemState)> = Vec::new();
         let mut failed: Option<(usize, String)> = None;
         for mark in own {
-            match &mark.step {
-                Step::Failed { item, what, .. } => failed = Some((*item, what.clone())),
-                Step::Passed(item) => {
+            match &mark.event {
+                LessonEvent::Failed { item, what, .. } => failed = Some((*item, what.clone())),
+                LessonEvent::Passed(item) => {
                     let own = failed.take_if(|(of, _)| of == item);
                     items.push((
                         *item,
-                        own.map_or(Standing::Over, |(_, why)| Standing::Failed(why)),
+                        own.map_or(ItemState::Over, |(_, why)| ItemState::Failed(why)),
                     ));
                 }
-                Step::Entered(_) | Step::Answered(..) => {}
+                LessonEvent::Entered(_) | LessonEvent::Answered(..) => {}
             }
         }
         let next = items.last().map_or(0, |(item, _)| item + 1);
-        let count = self.lesson.beats.get(self.beat()).map_or(0, |beat| beat.items.len());
+        let count = self.lesson.steps.get(self.step()).map_or(0, |step| step.items.len());
         if next < count {
             let own = failed.filter(|(of, _)| *of == next);
-            items.push((next, own.map_or(Standing::Current, |(_, why)| Standing::Failed(why))));
+            items.push((next, own.map_or(ItemState::Current, |(_, why)| ItemState::Failed(why))));
         }
         items
     }
 
-    /// Returns the state of a prediction in the reader's beat.
-    pub fn asked(&self, item: usize) -> Asked {
-        let beat = self.beat();
-        let value = self.own().iter().find_map(|mark| match &mark.step {
-            Step::Answered(of, value) if *of == item => Some(value.clone()),
+    /// Returns the state of a prediction in the reader's step.
+    pub fn prediction_state(&self, item: usize) -> PredictionState {
+        let step = self.step();
+        let value = self.own().iter().find_map(|mark| match &mark.event {
+            LessonEvent::Answered(of, value) if *of == item => Some(value.clone()),
             _ => None,
         });
-        let choices = match self.lesson.item((beat, item)).map(|item| &item.part) {
+        let choices = match self.lesson.item((step, item)).map(|item| &item.part) {
             Some(Part::Ask(ask)) => ask.choices.as_slice(),
             _ => &[],
         };
-        Asked {
-            chosen: self.chosen.get(&(beat, item)).copied(),
+        PredictionState {
+            chosen: self.chosen.get(&(step, item)).copied(),
             answer: value.map(|value| {
                 let which = choices.iter().position(|choice| choice.value == value);
                 (value, which)
@@ -155,21 +156,23 @@ impl Play {
         }
     }
 
-    /// Returns its log, each mark with the beat it belongs to.
-    pub fn log_by_beat(&self) -> impl Iterator<Item = (usize, &Mark)> {
-        let mut beat = 0;
+    /// Returns its log, each mark with the step it belongs to.
+    pub fn log_by_step(&self) -> impl Iterator<Item = (usize, &LogEntry)> {
+        let mut step = 0;
         self.log.iter().map(move |mark| {
-            if let Step::Entered(entered) = mark.step {
-                beat = entered;
+            if let LessonEvent::Entered(entered) = mark.event {
+                step = entered;
             }
-            (beat, mark)
+            (step, mark)
         })
     }
 
     /// Returns the items that were passed, each with its place and its mark.
-    pub fn passed(&self) -> impl Iterator<Item = ((usize, usize), &Item, &Mark)> {
-        self.log_by_beat().filter_map(|(beat, mark)| match mark.step {
-            Step::Passed(item) => Some(((beat, item), self.lesson.item((beat, item))?, mark)),
+    pub fn passed(&self) -> impl Iterator<Item = ((usize, usize), &Item, &LogEntry)> {
+        self.log_by_step().filter_map(|(step, mark)| match mark.event {
+            LessonEvent::Passed(item) => {
+                Some(((step, item), self.lesson.item((step, item))?, mark))
+            }
             _ => None,
         })
     }
@@ -182,65 +185,65 @@ impl Play {
     /// Chooses a prediction, or declines to. False if there is no such question or choice, or it is already
     /// answered.
     pub fn choose(&mut self, item: usize, choice: Option<usize>) -> bool {
-        let beat = self.beat();
-        let asked = self.lesson.item((beat, item));
+        let step = self.step();
+        let asked = self.lesson.item((step, item));
         let Some(Part::Ask(ask)) = asked.map(|item| &item.part) else { return false };
         let sensible = choice.is_none_or(|choice| choice < ask.choices.len());
-        if !sensible || self.asked(item).answer.is_some() {
+        if !sensible || self.prediction_state(item).answer.is_some() {
             return false;
         }
-        self.chosen.insert((beat, item), choice);
+        self.chosen.insert((step, item), choice);
         self.looked = None;
         true
     }
 
-    /// Goes on to the next beat. If it was entered before, returns the mark to go to; at the end of the log,
-    /// enters it at this moment of the world. Nothing if the beat is not over yet.
-    pub fn next(&mut self, world: &crate::world::World) -> Option<Mark> {
-        let beat = self.beat();
-        if beat < self.furthest()
-            && let Some(mark) = self.go_to(beat + 1)
+    /// Goes on to the next step. If it was entered before, returns the mark to go to; at the end of the log,
+    /// enters it at this moment of the world. Nothing if the step is not over yet.
+    pub fn next(&mut self, world: &crate::world::World) -> Option<LogEntry> {
+        let step = self.step();
+        if step < self.furthest()
+            && let Some(mark) = self.go_to(step + 1)
         {
             return Some(mark);
         }
-        if self.waiting() != Some(Waiting::Next) {
+        if self.waiting() != Some(WaitReason::Next) {
             return None;
         }
         self.looked = None;
         self.waits_since = None;
-        self.mark(world, Step::Entered(beat + 1));
+        self.mark(world, LessonEvent::Entered(step + 1));
         self.log.last().cloned()
     }
 
-    /// Goes to the last mark of a beat that was entered before, and returns it.
-    pub fn go_to(&mut self, beat: usize) -> Option<Mark> {
-        let last = self.end_of(beat)?;
+    /// Goes to the last mark of a step that was entered before, and returns it.
+    pub fn go_to(&mut self, step: usize) -> Option<LogEntry> {
+        let last = self.end_of(step)?;
         let mark = self.log.get(last)?.clone();
         self.followed = mark.position;
         self.seen = last + 1;
         Some(mark)
     }
 
-    /// Returns the index in the log of the last mark of a beat that was entered before.
-    fn end_of(&self, beat: usize) -> Option<usize> {
-        let place = self.place_of(&Step::Entered(beat))?;
-        let next = self.place_of(&Step::Entered(beat + 1)).filter(|next| *next > place);
+    /// Returns the index in the log of the last mark of a step that was entered before.
+    fn end_of(&self, step: usize) -> Option<usize> {
+        let place = self.place_of(&LessonEvent::Entered(step))?;
+        let next = self.place_of(&LessonEvent::Entered(step + 1)).filter(|next| *next > place);
         Some(next.unwrap_or(self.log.len()).saturating_sub(1))
     }
 
-    /// Returns whether the reader is at the end of their beat, as far as it has been played.
-    pub fn has_read_beat(&self) -> bool {
-        self.end_of(self.beat()).is_none_or(|last| self.seen > last)
+    /// Returns whether the reader is at the end of their step, as far as it has been played.
+    pub fn has_read_step(&self) -> bool {
+        self.end_of(self.step()).is_none_or(|last| self.seen > last)
     }
 
-    /// Returns the lesson without the reader's beat, as it was at the end of the one before. Nothing if that
+    /// Returns the lesson without the reader's step, as it was at the end of the one before. Nothing if that
     /// is the first one or an old one, or has questions or tasks.
-    pub fn before_beat(&self) -> Option<Self> {
-        let beat = self.beat();
-        let items = &self.lesson.beats.get(beat)?.items;
+    pub fn before_step(&self) -> Option<Self> {
+        let step = self.step();
+        let items = &self.lesson.steps.get(step)?.items;
         let asks = items.iter().any(|item| matches!(item.part, Part::Ask(_) | Part::Goal(_)));
-        let place = self.place_of(&Step::Entered(beat)).filter(|place| *place > 0)?;
-        (beat == self.furthest() && !asks).then(|| {
+        let place = self.place_of(&LessonEvent::Entered(step)).filter(|place| *place > 0)?;
+        (step == self.furthest() && !asks).then(|| {
             let mut before = self.clone();
             before.cut(place);
             before
@@ -248,17 +251,17 @@ impl Play {
     }
 
     /// Returns the last index in the log of such a mark.
-    fn place_of(&self, step: &Step) -> Option<usize> {
-        self.log.iter().rposition(|mark| mark.step == *step)
+    fn place_of(&self, event: &LessonEvent) -> Option<usize> {
+        self.log.iter().rposition(|mark| mark.event == *event)
     }
 
-    /// Restarts the reader's beat: its questions and tasks are open again, and everything later is removed.
+    /// Restarts the reader's step: its questions and tasks are open again, and everything later is removed.
     /// Returns the mark to go to, on a new branch.
-    pub fn restart(&mut self) -> Option<Mark> {
-        let beat = self.beat();
-        let place = self.place_of(&Step::Entered(beat))?;
+    pub fn restart(&mut self) -> Option<LogEntry> {
+        let step = self.step();
+        let place = self.place_of(&LessonEvent::Entered(step))?;
         let mark = self.log.get(place)?.clone();
-        self.chosen.retain(|(of, _), _| *of < beat);
+        self.chosen.retain(|(of, _), _| *of < step);
         self.cut(place + 1);
         Some(mark)
     }
@@ -293,8 +296,9 @@ impl Play {
             // A step is entered by going on, not because the one before is shown again up to its end.
             let before = self.log.partition_point(|mark| mark.position < position);
             let mut later = self.log.iter().skip(before);
-            let is_later =
-                |mark: &Mark| mark.position > position || matches!(mark.step, Step::Entered(_));
+            let is_later = |mark: &LogEntry| {
+                mark.position > position || matches!(mark.event, LessonEvent::Entered(_))
+            };
             self.seen = later.position(is_later).map_or(self.log.len(), |n| before + n).max(1);
         }
     }
@@ -307,7 +311,8 @@ impl Play {
         let (behind, later) = self.log.split_at(known.min(self.log.len()));
         let next = self.lesson.item(place_after(behind));
         let is_goal = next.is_some_and(|item| matches!(item.part, Part::Goal(_)));
-        is_goal && (unseen || !later.iter().any(|mark| matches!(mark.step, Step::Passed(_))))
+        is_goal
+            && (unseen || !later.iter().any(|mark| matches!(mark.event, LessonEvent::Passed(_))))
     }
 
     /// Removes everything in the lesson after this position, because history branches here.

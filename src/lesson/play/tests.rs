@@ -6,7 +6,7 @@ use crate::lesson::sample::{LESSON, small_lesson};
 use crate::world::{History, KEYFRAME_INTERVAL};
 
 struct Table {
-    play: Play,
+    play: Playthrough,
     history: History,
 }
 
@@ -14,22 +14,22 @@ impl Table {
     fn new() -> Self {
         let lesson = small_lesson();
         let world = World::new(lesson.beginning().unwrap()).unwrap();
-        let play = Play::new(lesson, &world);
+        let play = Playthrough::new(lesson, &world);
         Self { play, history: History::new(world, KEYFRAME_INTERVAL) }
     }
 
     /// Plays until the lesson waits for the learner.
-    fn run(&mut self) -> Waiting {
+    fn run(&mut self) -> WaitReason {
         for _ in 0..10_000 {
             match self.play.poll(self.history.cursor()) {
-                Move::Give(inputs) => inputs.into_iter().for_each(|input| {
+                PollResult::Apply(inputs) => inputs.into_iter().for_each(|input| {
                     self.history.apply_input(input);
                 }),
-                Move::Wait(Waiting::Engine) => assert!(self.history.forward()),
-                Move::Wait(waiting) => return waiting,
+                PollResult::Wait(WaitReason::Engine) => assert!(self.history.forward()),
+                PollResult::Wait(waiting) => return waiting,
             }
         }
-        Waiting::Stuck
+        WaitReason::Stuck
     }
 
     fn messages(&self) -> u64 {
@@ -37,7 +37,7 @@ impl Table {
         view.best().unwrap().stream.store().state().messages
     }
 
-    fn to(&mut self, mark: &Mark) {
+    fn to(&mut self, mark: &LogEntry) {
         self.history.seek(mark.position);
         self.history.idle_until(mark.at);
     }
@@ -60,22 +60,25 @@ fn publish(text: &str) -> Input {
 #[test]
 fn a_lesson_waits_for_the_reader_the_engine_and_the_learner() {
     let mut table = Table::new();
-    assert_eq!(table.run(), Waiting::Choice(1));
+    assert_eq!(table.run(), WaitReason::Choice(1));
     assert_eq!((table.messages(), table.items()), (0, vec![0, 1]));
     assert!(table.play.choose(1, Some(1)));
-    assert_eq!(table.play.asked(1), Asked { chosen: Some(Some(1)), answer: None });
-    assert_eq!(table.run(), Waiting::Next);
+    assert_eq!(
+        table.play.prediction_state(1),
+        PredictionState { chosen: Some(Some(1)), answer: None }
+    );
+    assert_eq!(table.run(), WaitReason::Next);
     assert_eq!((table.messages(), table.items()), (2, vec![0, 1, 2, 3, 4]));
     let answer = Some((Value::Number(2), Some(0)));
-    assert_eq!(table.play.asked(1), Asked { chosen: Some(Some(1)), answer });
+    assert_eq!(table.play.prediction_state(1), PredictionState { chosen: Some(Some(1)), answer });
     assert!(!table.play.choose(1, Some(0)), "it is answered already");
     assert!(table.play.next(table.history.cursor()).is_some());
-    assert_eq!(table.run(), Waiting::Goal(0));
+    assert_eq!(table.run(), WaitReason::Goal(0));
     assert!(table.play.next(table.history.cursor()).is_none(), "the goal is not reached");
     assert!(table.play.lets_act(table.history.cursor().position(), false));
     table.history.apply_input(publish("by hand"));
     while table.messages() < 3 && table.history.forward() {}
-    assert_eq!(table.run(), Waiting::End);
+    assert_eq!(table.run(), WaitReason::End);
     assert_eq!(table.play.failures().count(), 0);
 }
 
@@ -88,18 +91,18 @@ fn going_back_restores_text_and_world_and_gives_nothing_twice() {
     table.play.next(table.history.cursor());
     table.run();
     table.play.do_it();
-    assert_eq!(table.run(), Waiting::End);
+    assert_eq!(table.run(), WaitReason::End);
     let (digest, marks) = (table.history.cursor().digest(), table.play.log().len());
     let mark = table.play.go_to(0).unwrap();
     table.to(&mark);
-    assert_eq!((table.messages(), table.play.beat()), (2, 0));
+    assert_eq!((table.messages(), table.play.step()), (2, 0));
     assert_eq!(table.items(), [0, 1, 2, 3, 4], "the step is there as it was left");
     assert!(!table.play.is_at_end());
     // Forward again, through the same history.
     while !table.history.at_head() && table.history.forward() {
         table.play.follow(table.history.cursor().position());
     }
-    assert_eq!((table.messages(), table.play.beat()), (3, 1));
+    assert_eq!((table.messages(), table.play.step()), (3, 1));
     assert!(table.play.is_at_end());
     assert_eq!(table.play.log().len(), marks);
     assert_eq!(table.history.cursor().digest(), digest);
@@ -115,9 +118,9 @@ fn a_goal_can_be_reached_in_another_way() {
     table.run();
     assert!(table.play.do_it());
     assert!(!table.play.do_it(), "it is being done");
-    assert_eq!(table.run(), Waiting::End);
+    assert_eq!(table.run(), WaitReason::End);
     let first = table.history.current();
-    let entered = table.play.log().iter().find(|mark| mark.step == Step::Entered(1));
+    let entered = table.play.log().iter().find(|mark| mark.event == LessonEvent::Entered(1));
     let mark = entered.unwrap().clone();
     table.to(&mark);
     assert!(!table.play.lets_act(mark.position, false), "what was seen to be done is done");
@@ -125,10 +128,10 @@ fn a_goal_can_be_reached_in_another_way() {
     let branch = table.history.apply_input(publish("otherwise"));
     assert_ne!(branch, first);
     table.play.forget_after(mark.position);
-    assert_eq!(table.run(), Waiting::Goal(0));
+    assert_eq!(table.run(), WaitReason::Goal(0));
     while table.messages() < 3 && table.history.forward() {}
-    assert_eq!(table.run(), Waiting::End);
-    assert_eq!(table.play.beat(), 1);
+    assert_eq!(table.run(), WaitReason::End);
+    assert_eq!(table.play.step(), 1);
 }
 
 #[test]
@@ -139,5 +142,5 @@ fn what_never_comes_is_told_after_a_while() {
     let failures: Vec<_> = played.report.failures().collect();
     assert_eq!(failures.len(), 1);
     assert!(failures[0].1.contains("app shop received is 0, after 5 s"), "{failures:?}");
-    assert_eq!(played.play.waiting(), Some(Waiting::Stuck));
+    assert_eq!(played.play.waiting(), Some(WaitReason::Stuck));
 }

@@ -72,7 +72,7 @@ pub(super) fn told(cast: Cast<'_>, event: &Event, note: &client::Note) -> Captio
             .class(Class::Deliver)
             .who(cast, me)
             .text(" has all existing messages. Whatever follows is new"),
-        Note::Turn { turn, text } => super::kv::turn(say.who(cast, me), *turn, text),
+        Note::KvAppEvent { turn, text } => super::kv::turn(say.who(cast, me), *turn, text),
         Note::Behaves { behaviour, turned } => behaves(say.who(cast, me), behaviour, turned),
         Note::WorkStarted { task, takes } => {
             let takes = brief(*takes);

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::client::{Answer, Call, Client, Doing, Draft, Task};
+use crate::client::{Activity, Answer, Call, Client, Draft, Task};
 use crate::console::capitalized;
 use crate::jetstream::raft::ElectionBias;
 use crate::kernel::{CloseReason, EventKind, Loss, ProcId, Trap};
@@ -148,8 +148,8 @@ fn condition(cast: Cast<'_>, say: Say, me: ProcId, what: &Condition) -> Say {
 
 /// Returns the messages an application was working on when it crashed.
 fn held_at_death(cast: Cast<'_>, process: ProcId) -> Vec<Arc<Task>> {
-    match cast.world().client(process).and_then(Client::doing) {
-        Some(Doing::Crashed { tasks }) => tasks,
+    match cast.world().client(process).and_then(Client::activity) {
+        Some(Activity::Crashed { tasks }) => tasks,
         _ => Vec::new(),
     }
 }

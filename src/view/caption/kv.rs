@@ -1,7 +1,7 @@
 //! Sentences for the use of key-value buckets by applications.
 
-use crate::client::Turn;
-use crate::client::kv::{Act, Got, KvError, Op, Operation};
+use crate::client::KvAppEvent;
+use crate::client::kv::{KvError, KvResult, Op, OpKind, Operation};
 use crate::view::class::Class;
 use crate::view::say::Say;
 use crate::view::text::{count, list};
@@ -12,33 +12,33 @@ pub(super) fn describe(say: Say, op: &Op) -> Say {
     let bucket = |say: Say| say.code(&op.bucket);
     let key = |say: Say| bucket(say.code(&op.key).text(" of bucket "));
     match op.act {
-        Act::Add => bucket(say.text(" creates bucket ")),
-        Act::Edit => bucket(say.text(" changes bucket ")),
-        Act::Remove => bucket(say.text(" deletes bucket ")),
-        Act::Status => bucket(say.text(" looks at bucket ")),
-        Act::Buckets => say.text(" lists all buckets"),
-        Act::Put => key(say.text(" puts ").code(&op.value).text(" into ")),
-        Act::Create => {
+        OpKind::Add => bucket(say.text(" creates bucket ")),
+        OpKind::Edit => bucket(say.text(" changes bucket ")),
+        OpKind::Remove => bucket(say.text(" deletes bucket ")),
+        OpKind::Status => bucket(say.text(" looks at bucket ")),
+        OpKind::Buckets => say.text(" lists all buckets"),
+        OpKind::Put => key(say.text(" puts ").code(&op.value).text(" into ")),
+        OpKind::Create => {
             key(say.text(" creates ")).text(" as ").code(&op.value).text(", if it has no value yet")
         }
-        Act::Update => {
+        OpKind::Update => {
             let last = op.revision.unwrap_or(0);
             key(say.text(" updates "))
                 .text(" to ")
                 .code(&op.value)
                 .text(&format!(", if it is still at revision {last}"))
         }
-        Act::Get => match op.revision {
+        OpKind::Get => match op.revision {
             Some(revision) => key(say.text(&format!(" gets revision {revision} of "))),
             None => key(say.text(" gets ")),
         },
-        Act::Delete => key(say.text(" deletes ")),
-        Act::Purge => key(say.text(" purges ")).text(", with its history"),
-        Act::PurgeDeletes => bucket(say.text(" cleans up the deleted keys of bucket ")),
-        Act::Keys => bucket(say.text(" lists the keys of bucket ")),
-        Act::Entries => bucket(say.text(" reads all values of bucket ")),
-        Act::History => key(say.text(" reads the history of ")),
-        Act::Watch => match op.keys.as_slice() {
+        OpKind::Delete => key(say.text(" deletes ")),
+        OpKind::Purge => key(say.text(" purges ")).text(", with its history"),
+        OpKind::PurgeDeletes => bucket(say.text(" cleans up the deleted keys of bucket ")),
+        OpKind::Keys => bucket(say.text(" lists the keys of bucket ")),
+        OpKind::Entries => bucket(say.text(" reads all values of bucket ")),
+        OpKind::History => key(say.text(" reads the history of ")),
+        OpKind::Watch => match op.keys.as_slice() {
             [] => bucket(say.text(" watches bucket ")),
             keys => bucket(say.text(" watches ").code(&list(keys)).text(" of bucket ")),
         },
@@ -46,7 +46,7 @@ pub(super) fn describe(say: Say, op: &Op) -> Say {
 }
 
 /// Adds the result of a call, to follow the client's name.
-pub(super) fn ended(say: Say, result: &Result<Got, KvError>) -> Say {
+pub(super) fn ended(say: Say, result: &Result<KvResult, KvError>) -> Say {
     match result {
         Ok(got) => say.class(Class::ControlReply).text(" gets the answer: ").text(&text(got)),
         Err(KvError::WrongLast(error)) => say
@@ -72,36 +72,36 @@ pub(super) fn kind(kind: &str) -> String {
 }
 
 /// Adds an event that matters to an application with a bucket, to follow its name.
-pub(super) fn turn(say: Say, turn: Turn, text: &str) -> Say {
+pub(super) fn turn(say: Say, turn: KvAppEvent, text: &str) -> Say {
     let (say, what) = match turn {
-        Turn::Leads => (say, " is the leader now: "),
-        Turn::StepsDown => (say.fault(), " is no longer the leader: "),
-        Turn::Reloads => (say.class(Class::Deliver), " updates its values: "),
-        Turn::Loses => (say.fault(), " was too late and reads again: "),
+        KvAppEvent::Leads => (say, " is the leader now: "),
+        KvAppEvent::StepsDown => (say.fault(), " is no longer the leader: "),
+        KvAppEvent::Reloads => (say.class(Class::Deliver), " updates its values: "),
+        KvAppEvent::Loses => (say.fault(), " was too late and reads again: "),
     };
     say.text(what).text(text)
 }
 
 /// Returns the result of a call in a few words.
-pub fn outcome(result: &Result<Got, KvError>) -> String {
+pub fn outcome(result: &Result<KvResult, KvError>) -> String {
     match result {
         Ok(got) => text(got),
         Err(why) => why.to_string(),
     }
 }
 
-fn text(got: &Got) -> String {
+fn text(got: &KvResult) -> String {
     match got {
-        Got::Done => "done".to_owned(),
-        Got::Revision(revision) => format!("revision {revision}"),
-        Got::Entry(entry) => match entry.operation {
+        KvResult::Done => "done".to_owned(),
+        KvResult::Revision(revision) => format!("revision {revision}"),
+        KvResult::Entry(entry) => match entry.operation {
             Operation::Put => format!("“{}”, revision {}", entry.text(), entry.revision),
             other => format!("{}, revision {}", other.name(), entry.revision),
         },
-        Got::Entries(entries) => format!("{} stored", count(entries.len() as u64, "value")),
-        Got::Keys(keys) => format!("{}: {}", count(keys.len() as u64, "key"), list(keys)),
-        Got::Bucket(info) => format!("the bucket has {}", count(info.state.messages, "value")),
-        Got::Buckets(buckets) => count(buckets.len() as u64, "bucket"),
-        Got::Purged(keys) => format!("{} cleaned up", count(*keys, "key")),
+        KvResult::Entries(entries) => format!("{} stored", count(entries.len() as u64, "value")),
+        KvResult::Keys(keys) => format!("{}: {}", count(keys.len() as u64, "key"), list(keys)),
+        KvResult::Bucket(info) => format!("the bucket has {}", count(info.state.messages, "value")),
+        KvResult::Buckets(buckets) => count(buckets.len() as u64, "bucket"),
+        KvResult::Purged(keys) => format!("{} cleaned up", count(*keys, "key")),
     }
 }

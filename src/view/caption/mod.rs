@@ -21,7 +21,7 @@ mod tests;
 mod traffic;
 mod work;
 
-use crate::client::{Client, Doing};
+use crate::client::{Activity, Client};
 use crate::kernel::{EventId, EventKind};
 use crate::server;
 use crate::world::bucket::Kind;
@@ -113,8 +113,8 @@ pub fn beginning(cast: Cast<'_>, invites: bool) -> Caption {
         return Caption { event: None, ..Say::about(EventId(0)).text(text).done() };
     };
     let works = |client: &Client| {
-        use Doing::{Preparing, Publishing, Working};
-        matches!(client.doing(), Some(Preparing { .. } | Publishing { .. } | Working { .. }))
+        use Activity::{Preparing, Publishing, Working};
+        matches!(client.activity(), Some(Preparing { .. } | Publishing { .. } | Working { .. }))
     };
     let (first, last) = match cast.world().clients().any(|(_, _, client)| works(client)) {
         true => ("The apps are at work: ", ". Press Play and follow a message."),

@@ -1,7 +1,7 @@
 //! Sentences for the use of object stores by applications.
 
 use crate::client::Upload;
-use crate::client::object::{Act, Content, Done, ObjectError, Op};
+use crate::client::object::{Content, ObjectError, ObjectResult, Op, OpKind};
 use crate::view::class::Class;
 use crate::view::say::Say;
 use crate::view::text::{count, size};
@@ -11,25 +11,25 @@ pub(super) fn describe(say: Say, op: &Op) -> Say {
     let store = |say: Say| say.code(&op.bucket);
     let object = |say: Say| store(say.code(&op.name).text(" of object store "));
     match op.act {
-        Act::Add => store(say.text(" creates object store ")),
-        Act::Remove => store(say.text(" deletes object store ")),
-        Act::Status => store(say.text(" looks at object store ")),
-        Act::Seal => store(say.text(" seals object store ")).text(": it can no longer change"),
-        Act::Put => {
+        OpKind::Add => store(say.text(" creates object store ")),
+        OpKind::Remove => store(say.text(" deletes object store ")),
+        OpKind::Status => store(say.text(" looks at object store ")),
+        OpKind::Seal => store(say.text(" seals object store ")).text(": it can no longer change"),
+        OpKind::Put => {
             let whole = op.content.as_ref().map_or(0, Content::size);
             store(say.text(" puts ").code(&op.name).text(" into object store "))
                 .text(&format!(": {}", size(whole)))
         }
-        Act::Get => object(say.text(" gets ")),
-        Act::Info => object(say.text(" reads the meta message of ")),
-        Act::List => store(say.text(" lists object store ")),
-        Act::Watch => store(say.text(" watches object store ")),
-        Act::Delete => object(say.text(" deletes ")),
-        Act::Update if op.new_name() != op.name => {
+        OpKind::Get => object(say.text(" gets ")),
+        OpKind::Info => object(say.text(" reads the meta message of ")),
+        OpKind::List => store(say.text(" lists object store ")),
+        OpKind::Watch => store(say.text(" watches object store ")),
+        OpKind::Delete => object(say.text(" deletes ")),
+        OpKind::Update if op.new_name() != op.name => {
             object(say.text(" renames ")).text(" to ").code(op.new_name())
         }
-        Act::Update => object(say.text(" changes the description of ")),
-        Act::Link => {
+        OpKind::Update => object(say.text(" changes the description of ")),
+        OpKind::Link => {
             let say = object(say.text(" creates link ")).text(" to ");
             match &op.link {
                 Some(link) if link.name.is_empty() => say.text("all of store ").code(&link.bucket),
@@ -51,9 +51,9 @@ pub(super) fn describe_upload(say: Say, upload: &Upload) -> Say {
 }
 
 /// Adds the result of a call, to follow the client's name.
-pub(super) fn ended(say: Say, result: &Result<Done, ObjectError>) -> Say {
+pub(super) fn ended(say: Say, result: &Result<ObjectResult, ObjectError>) -> Say {
     match result {
-        Ok(Done::Got(got)) if !got.chunks.is_empty() => say
+        Ok(ObjectResult::Downloaded(got)) if !got.chunks.is_empty() => say
             .class(Class::ControlReply)
             .text(&format!(
                 " gets {}, and the digest matches: ",
@@ -72,25 +72,27 @@ pub(super) fn ended(say: Say, result: &Result<Done, ObjectError>) -> Say {
 }
 
 /// Returns the result of a call in a few words.
-pub fn outcome(result: &Result<Done, ObjectError>) -> String {
+pub fn outcome(result: &Result<ObjectResult, ObjectError>) -> String {
     match result {
         Ok(done) => text(done),
         Err(why) => why.to_string(),
     }
 }
 
-fn text(done: &Done) -> String {
+fn text(done: &ObjectResult) -> String {
     match done {
-        Done::Bucket(info) => format!("the store has {}", count(info.state.messages, "message")),
-        Done::Stored(info) => match info.link() {
+        ObjectResult::Bucket(info) => {
+            format!("the store has {}", count(info.state.messages, "message"))
+        }
+        ObjectResult::Stored(info) => match info.link() {
             Some(_) => "the link is stored".to_owned(),
             None => format!("stored: {}", whole(info.size, info.chunks)),
         },
-        Done::Info(info, _) if info.deleted => "it is deleted".to_owned(),
-        Done::Info(info, _) => whole(info.size, info.chunks),
-        Done::Got(got) => whole(got.info.size, got.info.chunks),
-        Done::List(metas) => count(metas.len() as u64, "object"),
-        Done::Gone => "it is gone".to_owned(),
+        ObjectResult::Info(info, _) if info.deleted => "it is deleted".to_owned(),
+        ObjectResult::Info(info, _) => whole(info.size, info.chunks),
+        ObjectResult::Downloaded(got) => whole(got.info.size, got.info.chunks),
+        ObjectResult::List(metas) => count(metas.len() as u64, "object"),
+        ObjectResult::Gone => "it is gone".to_owned(),
     }
 }
 

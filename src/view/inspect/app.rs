@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::client::behaviour::{Job, Knob, Knowledge, KvApp};
-use crate::client::{Behaviour, Call, Client, Doing, OpId, OpRecord, Outcome, Tally};
+use crate::client::behaviour::{Job, Knob, KvApp, KvAppData};
+use crate::client::{Activity, Behaviour, Call, Client, Counters, OpId, OpRecord, Outcome};
 use crate::kernel::{ProcId, ProcState};
 use crate::nats::api::PubAck;
 use crate::nats::{Message, json};
@@ -33,7 +33,7 @@ pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
     let state = world.sim().state(process);
     let client = world.client(process);
     let server = client.and_then(|client| client.connection().connected_to());
-    let is_off = client.and_then(Client::doing) == Some(Doing::Off);
+    let is_off = client.and_then(Client::activity) == Some(Activity::Off);
     let mut badges = vec![match (state, is_off) {
         (Some(ProcState::Up), true) => badge("switched off", Token::Muted),
         _ => state_badge(state),
@@ -55,7 +55,7 @@ pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
         badges,
         shown_as: None,
         stats: match client.and_then(Client::program) {
-            Some(program) => tally_stats(program.behaviour(), program.tally()),
+            Some(program) => tally_stats(program.behaviour(), program.counters()),
             None => vec![
                 stat("open", client.map_or(0, Client::open_ops)),
                 stat("done", ended(true)),
@@ -125,27 +125,27 @@ fn switch(name: &str, client: Option<&Client>) -> Option<Action> {
 }
 
 /// Returns the counters of its behaviour.
-fn tally_stats(behaviour: &Behaviour, tally: &Tally) -> Vec<Stat> {
+fn tally_stats(behaviour: &Behaviour, counters: &Counters) -> Vec<Stat> {
     let number = |name, value| stat(name, grouped(value));
     match behaviour {
         Behaviour::Publisher(_) => vec![
-            number("published", tally.published),
-            number("acked", tally.acked),
-            number("rejected", tally.refused),
-            number("no answer", tally.unanswered),
+            number("published", counters.published),
+            number("acked", counters.acked),
+            number("rejected", counters.refused),
+            number("no answer", counters.unanswered),
         ],
         Behaviour::Worker(_) => vec![
-            number("received", tally.received),
-            number("finished", tally.finished),
-            number("NAK or Term", tally.naks + tally.terminated),
-            number("crashes by itself", tally.crashes),
+            number("received", counters.received),
+            number("finished", counters.finished),
+            number("NAK or Term", counters.naks + counters.terminated),
+            number("crashes by itself", counters.crashes),
         ],
-        Behaviour::Subscriber(_) => vec![number("received", tally.received)],
-        Behaviour::Kv(app) if app.job == Job::Config => vec![number("received", tally.received)],
+        Behaviour::Subscriber(_) => vec![number("received", counters.received)],
+        Behaviour::Kv(app) if app.job == Job::Config => vec![number("received", counters.received)],
         Behaviour::Kv(_) => vec![
-            number("written", tally.acked),
-            number("rejected", tally.refused),
-            number("no answer", tally.unanswered),
+            number("written", counters.acked),
+            number("rejected", counters.refused),
+            number("no answer", counters.unanswered),
         ],
     }
 }
@@ -166,14 +166,14 @@ fn behaviour(cast: Cast<'_>, process: ProcId, client: &Client) -> Option<Tab> {
         }
         sections.push(facts("", list));
     }
-    if let (Some(known), Behaviour::Kv(app)) = (program.knowledge(), &**program.behaviour()) {
+    if let (Some(known), Behaviour::Kv(app)) = (program.kv_data(), &**program.behaviour()) {
         sections.extend(knows(cast, cluster, app, known));
     }
     Some(Tab { name: "Now", sections })
 }
 
 /// Returns the application's view of its bucket, which may be out of date.
-fn knows(cast: Cast<'_>, cluster: usize, app: &KvApp, known: Knowledge<'_>) -> Vec<Section> {
+fn knows(cast: Cast<'_>, cluster: usize, app: &KvApp, known: KvAppData<'_>) -> Vec<Section> {
     let now = cast.world().now();
     let name: Arc<str> = format!("KV_{}", app.bucket).into();
     let there = cast.world().stream(cluster, &name).is_some();

@@ -1,27 +1,27 @@
 //! The actions of a lesson, in words for its reader.
 
 use crate::console::{Change, capitalized};
-use crate::lesson::model::{Act, Deed};
+use crate::lesson::model::{ActionKind, LessonAction};
 use crate::view::caption::describe_input;
 use crate::view::lesson::Doing;
 use crate::world::{Fault, Input};
 
 /// Describes an action to the reader; none for those they need not see.
-pub(super) fn doing(deed: &Deed) -> Option<Doing> {
-    Some(match &deed.act {
-        Act::Type(line) => Doing::Typed(line.clone()),
-        Act::Give(input) | Act::Change(Change::Give(input)) => given(input),
+pub(super) fn doing(action: &LessonAction) -> Option<Doing> {
+    Some(match &action.kind {
+        ActionKind::Type(line) => Doing::Typed(line.clone()),
+        ActionKind::Input(input) | ActionKind::Change(Change::Input(input)) => given(input),
         // The text says what changes.
-        Act::Turn { .. } | Act::Await(_) => return None,
-        Act::Change(Change::Leader { fault, stream, .. }) => {
+        ActionKind::SetKnobs { .. } | ActionKind::Await(_) => return None,
+        ActionKind::Change(Change::Leader { fault, stream, .. }) => {
             let at = vec![format!("the server that leads {stream}")];
             given(&Input::Fault(Fault { at, ..fault.clone() }))
         }
-        Act::Change(Change::Dark { cluster, .. }) => {
+        ActionKind::Change(Change::Dark { cluster, .. }) => {
             Doing::Fault(format!("All servers of {cluster} crash."))
         }
-        Act::Change(Change::AddApp(app)) => Doing::Said(format!("A {} is added.", app.kind)),
-        Act::Change(Change::Link { a, b, .. }) => {
+        ActionKind::Change(Change::AddApp(app)) => Doing::Said(format!("A {} is added.", app.kind)),
+        ActionKind::Change(Change::Link { a, b, .. }) => {
             Doing::Said(format!("The link {a} – {b} changes."))
         }
     })

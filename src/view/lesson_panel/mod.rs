@@ -3,27 +3,27 @@
 mod deeds;
 
 use crate::lesson::model::{Goal, Panel};
-use crate::lesson::prose::{Block, Target, Thing, Words};
-use crate::lesson::{Part, Play, Standing, Waiting};
+use crate::lesson::prose::{Block, EntityKind, StyledText, Target};
+use crate::lesson::{ItemState, Part, Playthrough, WaitReason};
 use crate::samples;
 use crate::view::entity::Entity;
 use crate::world::World;
 
 use super::lesson::{
-    AskView, BeatDot, ChoiceView, GoalView, LessonItem, LessonView, NextStep, Panels, Verdict,
+    AskView, ChoiceView, GoalView, LessonItem, LessonView, NextStep, Panels, StepDot, Verdict,
     WordsView,
 };
 use deeds::doing;
 
 /// Returns the panel of a lesson in this world.
-pub(super) fn panel(play: &Play, world: &World, is_free: bool) -> LessonView {
+pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
     let lesson = play.lesson();
-    let (here, furthest) = (play.beat(), play.furthest());
+    let (here, furthest) = (play.step(), play.furthest());
     let next = next_step(play);
-    let dots = lesson.beats.iter().enumerate().map(|(n, beat)| BeatDot {
-        title: beat.title.clone(),
+    let dots = lesson.steps.iter().enumerate().map(|(n, step)| StepDot {
+        title: step.title.clone(),
         entered: n <= furthest,
-        over: n < furthest || (n == furthest && play.waiting() == Some(Waiting::End)),
+        over: n < furthest || (n == furthest && play.waiting() == Some(WaitReason::End)),
     });
     let mut view = LessonView {
         order: lesson.order,
@@ -31,8 +31,8 @@ pub(super) fn panel(play: &Play, world: &World, is_free: bool) -> LessonView {
         title: lesson.title.clone(),
         summary: lesson.summary.clone(),
         takeaway: lesson.takeaway.clone(),
-        beats: dots.collect(),
-        beat: here,
+        steps: dots.collect(),
+        step: here,
         items: Vec::new(),
         here: None,
         attend: None,
@@ -42,14 +42,14 @@ pub(super) fn panel(play: &Play, world: &World, is_free: bool) -> LessonView {
         has_changed_world: false,
         has_tried: false,
         panels: needed(&lesson.panels(here), lesson.shows(here)),
-        line: lesson.beats.get(here).and_then(|beat| beat.show.line.clone()),
+        line: lesson.steps.get(here).and_then(|step| step.show.line.clone()),
         trouble: Vec::new(),
     };
-    let Some(beat) = lesson.beats.get(here) else { return view };
+    let Some(step) = lesson.steps.get(here) else { return view };
     let scene = Scene { play, world };
     let here = play.here();
     for (n, standing) in play.items() {
-        let Some(item) = beat.items.get(n) else { continue };
+        let Some(item) = step.items.get(n) else { continue };
         let before = view.items.len();
         scene.add(&mut view, n, &item.part, &standing);
         if view.items.len() > before {
@@ -59,7 +59,7 @@ pub(super) fn panel(play: &Play, world: &World, is_free: bool) -> LessonView {
             // An open question or task, or else the newest item.
             view.attend = Some(before);
         }
-        if let Standing::Failed(why) = standing {
+        if let ItemState::Failed(why) = standing {
             view.trouble.push(why);
         }
     }
@@ -77,34 +77,34 @@ fn needed(panels: &[Panel], shown: &[Panel]) -> Panels {
     }
 }
 
-fn next_step(play: &Play) -> NextStep {
-    // In a beat that is finished, the reader goes on to the next one.
-    if play.beat() < play.furthest() {
+fn next_step(play: &Playthrough) -> NextStep {
+    // In a step that is finished, the reader goes on to the next one.
+    if play.step() < play.furthest() {
         return NextStep::Next;
     }
     match play.awaits() {
-        None | Some(Waiting::Engine) => NextStep::Engine,
-        Some(Waiting::Next) => NextStep::Next,
-        Some(Waiting::Choice(_)) => NextStep::Choose,
-        Some(Waiting::Goal(_)) if play.is_doing() => NextStep::Engine,
-        Some(Waiting::Goal(_)) => NextStep::Do,
-        Some(Waiting::End | Waiting::Stuck) => NextStep::End,
+        None | Some(WaitReason::Engine) => NextStep::Engine,
+        Some(WaitReason::Next) => NextStep::Next,
+        Some(WaitReason::Choice(_)) => NextStep::Choose,
+        Some(WaitReason::Goal(_)) if play.is_doing() => NextStep::Engine,
+        Some(WaitReason::Goal(_)) => NextStep::Do,
+        Some(WaitReason::End | WaitReason::Stuck) => NextStep::End,
     }
 }
 
 struct Scene<'a> {
-    play: &'a Play,
+    play: &'a Playthrough,
     world: &'a World,
 }
 
 impl Scene<'_> {
-    fn add(&self, view: &mut LessonView, n: usize, part: &Part, standing: &Standing) {
+    fn add(&self, view: &mut LessonView, n: usize, part: &Part, standing: &ItemState) {
         let item = match part {
             Part::Prose(Block::Paragraph(words)) => LessonItem::Paragraph(self.words(words)),
             Part::Prose(Block::List(points)) => {
                 LessonItem::List(points.iter().map(|words| self.words(words)).collect())
             }
-            Part::Do(deeds) => match deeds.iter().filter_map(doing).collect::<Vec<_>>() {
+            Part::Do(actions) => match actions.iter().filter_map(doing).collect::<Vec<_>>() {
                 none if none.is_empty() => return,
                 doings => LessonItem::Does(doings),
             },
@@ -125,9 +125,9 @@ impl Scene<'_> {
     }
 
     fn ask(&self, n: usize) -> Option<AskView> {
-        let beat = self.play.lesson().beats.get(self.play.beat())?;
-        let Part::Ask(ask) = &beat.items.get(n)?.part else { return None };
-        let asked = self.play.asked(n);
+        let step = self.play.lesson().steps.get(self.play.step())?;
+        let Part::Ask(ask) = &step.items.get(n)?.part else { return None };
+        let asked = self.play.prediction_state(n);
         let chosen = asked.chosen.flatten();
         let right = asked.answer.as_ref().map(|(_, right)| *right);
         let choices = ask.choices.iter().enumerate().map(|(c, choice)| ChoiceView {
@@ -149,18 +149,18 @@ impl Scene<'_> {
         })
     }
 
-    fn goal(&self, n: usize, goal: &Goal, standing: &Standing) -> GoalView {
+    fn goal(&self, n: usize, goal: &Goal, standing: &ItemState) -> GoalView {
         GoalView {
             item: n,
             task: self.words(&goal.task),
             hint: goal.hint.as_ref().map(|hint| self.words(hint)),
-            reached: *standing == Standing::Over,
-            is_being_done: *standing == Standing::Current
+            reached: *standing == ItemState::Over,
+            is_being_done: *standing == ItemState::Current
                 && (self.play.is_doing() || self.play.is_done_unseen(n)),
         }
     }
 
-    fn words(&self, words: &[Words]) -> Vec<WordsView> {
+    fn words(&self, words: &[StyledText]) -> Vec<WordsView> {
         words
             .iter()
             .map(|words| WordsView {
@@ -169,7 +169,7 @@ impl Scene<'_> {
                 emphasis: words.emphasis,
                 code: words.code,
                 entity: match &words.target {
-                    Some(Target::Thing(thing, name)) => self.thing(*thing, name),
+                    Some(Target::Entity(thing, name)) => self.thing(*thing, name),
                     Some(Target::Page(_)) => None,
                     None if words.code => self.named(&words.text),
                     None => None,
@@ -187,25 +187,25 @@ impl Scene<'_> {
     }
 
     /// Returns the thing that a link names, if it exists now.
-    fn thing(&self, thing: Thing, name: &str) -> Option<Entity> {
+    fn thing(&self, thing: EntityKind, name: &str) -> Option<Entity> {
         let world = self.world;
         let mut parts = name.split('/');
         let first = parts.next()?;
         match thing {
-            Thing::Cluster => self.cluster(first).map(Entity::Cluster),
-            Thing::Server => world.process(name).map(Entity::Server),
-            Thing::App => world.process(name).map(Entity::App),
-            Thing::Stream => {
+            EntityKind::Cluster => self.cluster(first).map(Entity::Cluster),
+            EntityKind::Server => world.process(name).map(Entity::Server),
+            EntityKind::App => world.process(name).map(Entity::App),
+            EntityKind::Stream => {
                 let view = world.stream(self.cluster(first)?, parts.next()?)?;
                 Some(Entity::Stream { cluster: view.cluster, name: view.name.clone() })
             }
-            Thing::Message => {
+            EntityKind::Message => {
                 let view = world.stream(self.cluster(first)?, parts.next()?)?;
                 let seq = parts.next()?.parse().ok()?;
                 view.best()?.stream.store().get(seq)?;
                 Some(Entity::Message { cluster: view.cluster, stream: view.name.clone(), seq })
             }
-            Thing::Leader => {
+            EntityKind::Leader => {
                 let view = world.stream(self.cluster(first)?, parts.next()?)?;
                 view.leader().map(Entity::Server)
             }

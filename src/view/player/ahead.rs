@@ -6,7 +6,7 @@
 
 use crate::client::Outcome;
 use crate::kernel::{EventKind, Span, Time};
-use crate::lesson::Play;
+use crate::lesson::Playthrough;
 use crate::view::caption::{self, Story};
 use crate::view::cast::Cast;
 use crate::view::causes::causes;
@@ -411,9 +411,9 @@ impl Playback {
             false => told.filter(|position| *position < here).max(),
         };
         // A step begins with the last moment of the one before.
-        let beat = self.lesson.play().map_or(0, Play::beat);
-        if !forward && beat > 0 && next.is_none_or(|next| next <= self.lesson.began()) {
-            self.go_to_beat(beat - 1);
+        let step = self.lesson.play().map_or(0, Playthrough::step);
+        if !forward && step > 0 && next.is_none_or(|next| next <= self.lesson.began()) {
+            self.go_to_step(step - 1);
             return true;
         }
         next.inspect(|position| self.seek(*position)).is_some()

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use crate::client::object::{File, Got};
+use crate::client::object::{Download, File};
 use crate::console::{Completion, Entry, Output, Session, TRACES};
 use crate::kernel::{EventId, EventKind};
-use crate::lesson::Play;
+use crate::lesson::Playthrough;
 use crate::world::{Input, Note, Role, Topology};
 
 use super::Player;
@@ -66,7 +66,7 @@ impl Player {
         // A branch beside the lesson has only the lesson's lines from before it left.
         let on_course = lesson.is_on_course(timeline);
         let until = if on_course { u64::MAX } else { lesson.left_course_at(timeline) };
-        let lesson = lesson.play().map(Play::session).into_iter();
+        let lesson = lesson.play().map(Playthrough::session).into_iter();
         let lesson = lesson.flat_map(|own| own.entries().iter().map(move |entry| (own, entry)));
         let lesson = lesson.filter(|(_, entry)| entry.position < until);
         let own = &timeline.strand().console;
@@ -122,7 +122,7 @@ impl Timeline {
     }
 
     /// Returns the client whose connection the console uses by default.
-    pub fn typist(&self) -> &str {
+    pub fn console_client(&self) -> &str {
         self.strand().console.client()
     }
 
@@ -151,7 +151,7 @@ impl Timeline {
     }
 
     /// Returns the object that the line typed at this position downloaded.
-    pub fn got_by(&self, position: u64) -> Option<&Got> {
+    pub fn got_by(&self, position: u64) -> Option<&Download> {
         // A line with an error may have the same position.
         let console = &self.strand().console;
         let mut here = console.entries().iter().filter(|entry| entry.position == position);

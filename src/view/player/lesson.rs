@@ -5,9 +5,9 @@
 use std::sync::Arc;
 
 use crate::kernel::BranchId;
-use crate::lesson::condition::Looked;
+use crate::lesson::condition::ViewedItem;
 use crate::lesson::link::LessonPlace;
-use crate::lesson::{Beat, Lesson, Move, Play, Waiting};
+use crate::lesson::{Lesson, Playthrough, PollResult, Step, WaitReason};
 use crate::view::LessonCommand;
 use crate::view::caption::Story;
 use crate::view::entity::Entity;
@@ -27,7 +27,7 @@ use super::timeline::Timeline;
 /// A lesson that is being played.
 #[derive(Debug, Clone)]
 pub(super) struct Course {
-    pub(super) play: Play,
+    pub(super) play: Playthrough,
     /// The branch on which it is played.
     pub(super) branch: BranchId,
     /// The last moment it reached, where it continues.
@@ -68,7 +68,7 @@ impl Player {
     /// Does the same, without starting the lesson.
     pub(super) fn at_beginning(lesson: Arc<Lesson>) -> Result<Self, TopologyError> {
         let world = World::new(lesson.beginning()?)?;
-        let play = Play::new(lesson, &world);
+        let play = Playthrough::new(lesson, &world);
         let mut player = Self::new(world);
         let timeline = &player.playback.timeline;
         let (branch, stop) = (timeline.history.current(), timeline.spot());
@@ -116,15 +116,15 @@ impl Player {
         course.version += 1;
         course.has_changed_world = false;
         course.tried = None;
-        let beat = course.play.beat();
+        let step = course.play.step();
         match command {
-            LessonCommand::Next => self.next_beat(),
-            LessonCommand::Back => self.playback.go_to_beat(beat.saturating_sub(1)),
+            LessonCommand::Next => self.go_to_next_step(),
+            LessonCommand::Back => self.playback.go_to_step(step.saturating_sub(1)),
             LessonCommand::GoTo(to) if to > course.play.furthest() => self.jump_to(to),
-            LessonCommand::GoTo(beat) => self.playback.go_to_beat(beat),
+            LessonCommand::GoTo(step) => self.playback.go_to_step(step),
             LessonCommand::Choose(item, choice) => {
                 self.playback.go_to_the_stop();
-                self.playback.change_world_if_needed(beat);
+                self.playback.change_world_if_needed(step);
                 self.unfold(Until::Stop, |player| {
                     if let Some(course) = &mut player.playback.lesson.course {
                         course.play.choose(item, choice);
@@ -134,10 +134,10 @@ impl Player {
             }
             LessonCommand::DoIt => {
                 self.playback.go_to_the_stop();
-                self.playback.change_world_if_needed(beat);
+                self.playback.change_world_if_needed(step);
                 self.do_goal();
             }
-            LessonCommand::Again => self.take_beat_again(),
+            LessonCommand::Again => self.take_step_again(),
             _ => {}
         }
     }
@@ -157,22 +157,22 @@ impl Player {
         });
     }
 
-    fn next_beat(&mut self) {
+    fn go_to_next_step(&mut self) {
         let Some(course) = &mut self.playback.lesson.course else { return };
-        let beat = course.play.beat();
-        if beat < course.play.furthest() {
-            return self.playback.go_to_beat(beat + 1);
+        let step = course.play.step();
+        if step < course.play.furthest() {
+            return self.playback.go_to_step(step + 1);
         }
         self.playback.go_to_the_stop();
-        self.playback.change_world_if_needed(beat + 1);
+        self.playback.change_world_if_needed(step + 1);
         let Some(course) = &mut self.playback.lesson.course else { return };
         if course.play.next(self.playback.timeline.world()).is_some() {
             self.continue_lesson();
         }
     }
 
-    /// Begins the beat again, on a new branch. Undo restores the former one.
-    fn take_beat_again(&mut self) {
+    /// Begins the step again, on a new branch. Undo restores the former one.
+    fn take_step_again(&mut self) {
         let playback = &mut self.playback;
         playback.remember();
         if let Some(moment) = playback.undo.last_mut() {
@@ -203,7 +203,7 @@ impl LessonState {
     }
 
     /// Returns the current lesson.
-    pub fn play(&self) -> Option<&Play> {
+    pub fn play(&self) -> Option<&Playthrough> {
         self.course.as_ref().map(|course| &course.play)
     }
 
@@ -249,7 +249,7 @@ impl LessonState {
     }
 
     /// Returns what the lesson waits for, if the cursor is at the end of the lesson's branch.
-    pub(super) fn waits_for(&self, timeline: &Timeline) -> Option<Waiting> {
+    pub(super) fn waits_for(&self, timeline: &Timeline) -> Option<WaitReason> {
         let course = self.course.as_ref().filter(|_| self.is_on_course(timeline))?;
         course.play.waiting()
     }
@@ -258,8 +258,8 @@ impl LessonState {
     pub(super) fn waits(&self, timeline: &Timeline) -> bool {
         let doing = self.course.as_ref().is_some_and(|course| course.play.is_doing());
         match self.waits_for(timeline) {
-            Some(Waiting::Engine) => true,
-            Some(Waiting::Goal(_)) => doing,
+            Some(WaitReason::Engine) => true,
+            Some(WaitReason::Goal(_)) => doing,
             _ => false,
         }
     }
@@ -267,7 +267,7 @@ impl LessonState {
     /// Returns whether the lesson waits for the learner to read on or to predict: then its time stands
     /// still.
     pub(super) fn is_at_stop(&self, timeline: &Timeline) -> bool {
-        !matches!(self.waits_for(timeline), None | Some(Waiting::Engine | Waiting::Goal(_)))
+        !matches!(self.waits_for(timeline), None | Some(WaitReason::Engine | WaitReason::Goal(_)))
     }
 
     /// Returns whether it waits for the learner, or nothing more happens by itself.
@@ -304,7 +304,7 @@ impl LessonState {
     /// Returns whether the lesson's current step is about an event of a hop.
     pub(super) fn is_about(&self, timeline: &Timeline, hop: Hop) -> bool {
         let Some(play) = self.play() else { return false };
-        let about = play.lesson().beats.get(play.beat()).map(Beat::about).unwrap_or_default();
+        let about = play.lesson().steps.get(play.step()).map(Step::about).unwrap_or_default();
         let world = timeline.world();
         let mut events =
             world.sim().trace().since(hop.first).take_while(|event| event.id < hop.end);
@@ -314,17 +314,19 @@ impl LessonState {
     /// Tells the lesson that the learner selected something: a task may be about that.
     pub(super) fn looked_at(&mut self, timeline: &Timeline, entity: &Entity) {
         let looked = match entity {
-            Entity::Server(process) => Looked::Server(*process),
-            Entity::App(process) => Looked::App(*process),
+            Entity::Server(process) => ViewedItem::Server(*process),
+            Entity::App(process) => ViewedItem::App(*process),
             Entity::Stream { cluster, name } => {
-                Looked::Stream { cluster: *cluster, name: name.clone() }
+                ViewedItem::Stream { cluster: *cluster, name: name.clone() }
             }
             Entity::Message { cluster, stream, seq } => {
-                Looked::Message { cluster: *cluster, stream: stream.clone(), seq: *seq }
+                ViewedItem::Message { cluster: *cluster, stream: stream.clone(), seq: *seq }
             }
-            Entity::Consumer { cluster, stream, name } => {
-                Looked::Consumer { cluster: *cluster, stream: stream.clone(), name: name.clone() }
-            }
+            Entity::Consumer { cluster, stream, name } => ViewedItem::Consumer {
+                cluster: *cluster,
+                stream: stream.clone(),
+                name: name.clone(),
+            },
             _ => return,
         };
         let on_course = self.is_on_course(timeline);
@@ -365,18 +367,20 @@ impl Playback {
                 return;
             }
             match course.play.poll(self.timeline.world()) {
-                Move::Give(inputs) => {
+                PollResult::Apply(inputs) => {
                     for input in inputs {
                         self.give(input);
                     }
                 }
-                Move::Wait(waiting) => {
+                PollResult::Wait(waiting) => {
                     course.stop = self.timeline.spot();
                     if before != Some(waiting) {
                         course.version += 1;
                         // Type in the task's console: the learner may have used another one before.
-                        let typist = course.play.typist_of_goal();
-                        typist.into_iter().for_each(|typist| self.timeline.type_as(typist));
+                        let console_client = course.play.console_client_of_goal();
+                        console_client
+                            .into_iter()
+                            .for_each(|console_client| self.timeline.type_as(console_client));
                     }
                     return;
                 }
@@ -431,13 +435,13 @@ impl Playback {
         self.follow_lesson();
     }
 
-    /// Goes to the end of a beat that was entered before.
-    pub(super) fn go_to_beat(&mut self, beat: usize) {
+    /// Goes to the end of a step that was entered before.
+    pub(super) fn go_to_step(&mut self, step: usize) {
         let Some(course) = &mut self.lesson.course else { return };
-        if beat >= course.play.furthest() {
+        if step >= course.play.furthest() {
             return self.go_to_the_stop();
         }
-        let Some(mark) = course.play.go_to(beat) else { return };
+        let Some(mark) = course.play.go_to(step) else { return };
         let seen = course.play.seen();
         self.rest();
         self.timeline.go_to(Spot { position: mark.position, at: mark.at });

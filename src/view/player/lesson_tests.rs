@@ -36,11 +36,11 @@ fn messages(player: &Player) -> u64 {
 }
 
 #[test]
-fn a_lesson_opens_at_rest_and_goes_from_beat_to_beat() {
+fn a_lesson_opens_at_rest_and_goes_from_step_to_step() {
     let mut player = player();
     assert!(!player.is_active());
     let first = panel(&mut player);
-    assert_eq!((first.next, first.beat, first.items.len()), (NextStep::Choose, 0, 2));
+    assert_eq!((first.next, first.step, first.items.len()), (NextStep::Choose, 0, 2));
     let LessonItem::Paragraph(words) = &first.items[0] else { panic!("prose") };
     assert!(matches!(words[1].entity, Some(Entity::Stream { .. })), "{words:?}");
     assert!(matches!(words[3].entity, Some(Entity::Server(_))), "{words:?}");
@@ -62,7 +62,7 @@ fn a_lesson_opens_at_rest_and_goes_from_beat_to_beat() {
     ask(&mut player, LessonCommand::DoIt);
     let end = panel(&mut player);
     assert_eq!((end.next, messages(&player)), (NextStep::End, 3));
-    assert!(end.beats.iter().all(|beat| beat.over && beat.entered));
+    assert!(end.steps.iter().all(|step| step.over && step.entered));
 }
 
 #[test]
@@ -96,9 +96,9 @@ fn back_restores_text_and_world() {
     ask(&mut player, LessonCommand::Back);
     let again = panel(&mut player);
     assert_eq!(player.world().digest(), digest);
-    assert_eq!((again.beat, again.next), (0, NextStep::Next));
+    assert_eq!((again.step, again.next), (0, NextStep::Next));
     assert_eq!(again.items, first.items, "the step is there as it was left");
-    assert!(again.beats[1].entered);
+    assert!(again.steps[1].entered);
     ask(&mut player, LessonCommand::Next);
     assert_eq!(player.world().digest(), later);
     assert_eq!(panel(&mut player), second);
@@ -178,7 +178,7 @@ fn a_step_taken_again_has_its_questions_and_tasks_open() {
     ask(&mut player, LessonCommand::Choose(1, Some(1)));
     ask(&mut player, LessonCommand::Again);
     let again = panel(&mut player);
-    assert_eq!((again.next, again.beat, messages(&player)), (NextStep::Choose, 0, 0));
+    assert_eq!((again.next, again.step, messages(&player)), (NextStep::Choose, 0, 0));
     let LessonItem::Ask(asked) = &again.items[1] else { panic!("a prediction") };
     assert!(asked.is_open && asked.choices.iter().all(|choice| !choice.chosen));
     ask(&mut player, LessonCommand::Choose(1, Some(0)));
@@ -186,7 +186,7 @@ fn a_step_taken_again_has_its_questions_and_tasks_open() {
     ask(&mut player, LessonCommand::DoIt);
     ask(&mut player, LessonCommand::Again);
     let again = panel(&mut player);
-    assert_eq!((again.next, again.beat, messages(&player)), (NextStep::Do, 1, 2));
+    assert_eq!((again.next, again.step, messages(&player)), (NextStep::Do, 1, 2));
     player.command(PlayerCommand::Undo);
     assert_eq!((panel(&mut player).next, messages(&player)), (NextStep::End, 3));
 }
@@ -230,7 +230,7 @@ fn time_stands_still_for_a_question_and_passes_beside_it() {
 #[test]
 fn the_console_answers_in_every_step_and_on_every_branch() {
     let mut player = player();
-    for beat in 0..2 {
+    for step in 0..2 {
         for _ in 0..2 {
             player.enter("nats stream ls");
             let mut ms = 0;
@@ -245,7 +245,7 @@ fn the_console_answers_in_every_step_and_on_every_branch() {
             assert!(output.lines.len() > 2, "{output:?}");
             ask(&mut player, LessonCommand::Return);
         }
-        if beat == 0 {
+        if step == 0 {
             ask(&mut player, LessonCommand::Choose(1, Some(0)));
             ask(&mut player, LessonCommand::Next);
         }
@@ -280,7 +280,7 @@ fn a_link_from_anywhere_in_a_lesson_leads_there() {
         let mut again = opened(&link);
         let (was, is) = (panel(&mut player), panel(&mut again));
         assert!(link.is_reproduced_by(again.world()), "before {command:?}");
-        assert_eq!((was.beat, was.next, was.is_free), (is.beat, is.next, false), "{command:?}");
+        assert_eq!((was.step, was.next, was.is_free), (is.step, is.next, false), "{command:?}");
         assert_eq!(was.items.len(), is.items.len(), "before {command:?}");
         ask(&mut player, command);
     }
@@ -302,7 +302,7 @@ fn a_link_from_beside_a_lesson_leads_beside_it_and_back() {
     let mut player = player();
     ask(&mut player, LessonCommand::Choose(1, Some(0)));
     ask(&mut player, LessonCommand::Next);
-    let beat = panel(&mut player).beat;
+    let step = panel(&mut player).step;
     ask(&mut player, LessonCommand::Leave);
     player.command(PlayerCommand::Act(CRASH.at("us-east/n3")));
     player.command(PlayerCommand::HopForward);
@@ -313,7 +313,7 @@ fn a_link_from_beside_a_lesson_leads_beside_it_and_back() {
     ask(&mut again, LessonCommand::Return);
     let back = panel(&mut again);
     assert!(!back.is_free);
-    assert_eq!((back.beat, back.next), (beat, NextStep::Do));
+    assert_eq!((back.step, back.next), (step, NextStep::Do));
     assert_eq!(messages(&again), 2);
 }
 
@@ -340,17 +340,20 @@ fn a_learner_types_at_the_console_where_the_task_is() {
     let lesson = Arc::new(Lesson::parse("test.md", &text).unwrap());
     let mut player = Player::for_lesson(lesson).unwrap();
     ask(&mut player, LessonCommand::Choose(1, Some(0)));
-    assert_eq!(player.playback.timeline.typist(), "cli");
+    assert_eq!(player.playback.timeline.console_client(), "cli");
     ask(&mut player, LessonCommand::Next);
     assert_eq!(
-        (panel(&mut player).next, player.playback.timeline.typist()),
+        (panel(&mut player).next, player.playback.timeline.console_client()),
         (NextStep::Do, "cli-eu-west")
     );
     // Another console that they select stays selected.
     let other = player.world().process("cli").unwrap();
     player.command(PlayerCommand::Select(Some(Entity::App(other))));
     while player.tick(16.0) {}
-    assert_eq!((panel(&mut player).next, player.playback.timeline.typist()), (NextStep::Do, "cli"));
+    assert_eq!(
+        (panel(&mut player).next, player.playback.timeline.console_client()),
+        (NextStep::Do, "cli")
+    );
 }
 
 #[test]

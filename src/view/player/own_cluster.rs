@@ -4,7 +4,9 @@
 
 use std::sync::Arc;
 
-use crate::lesson::{Lesson, Part, Play, Rehearsal, Step, Waiting, first_difference};
+use crate::lesson::{
+    Autoplay, Lesson, LessonEvent, Part, Playthrough, WaitReason, first_difference,
+};
 use crate::view::filter::Filter;
 use crate::view::track::Track;
 use crate::world::TopologyError;
@@ -18,41 +20,47 @@ use super::timeline::Strand;
 /// The lesson as its author plays it.
 #[derive(Debug, Clone)]
 pub(super) struct Author {
-    rehearsal: Rehearsal,
+    autoplay: Autoplay,
     track: Track,
 }
 
 impl Author {
-    fn new(play: &Play) -> Option<Self> {
-        let rehearsal = Rehearsal::new(play.lesson()).ok()?;
-        let track = Track::new(rehearsal.history().cursor());
-        Some(Self { rehearsal, track })
+    fn new(play: &Playthrough) -> Option<Self> {
+        let autoplay = Autoplay::new(play.lesson()).ok()?;
+        let track = Track::new(autoplay.history().cursor());
+        Some(Self { autoplay, track })
     }
 
     /// Advances by one step. Returns false at the end.
     fn go_on(&mut self, filter: &Filter) -> bool {
         let track = &mut self.track;
-        self.rehearsal.go_on(&mut |world| {
+        self.autoplay.go_on(&mut |world| {
             track.record(world, filter, false);
         })
     }
 
-    /// Plays on until it gets to this step of a beat, and returns the length of its log up to there,
+    /// Plays on until it gets to this step of a step, and returns the length of its log up to there,
     /// including the answers; none if it never gets there.
-    pub(super) fn marks_to(&mut self, beat: usize, step: &Step, filter: &Filter) -> Option<usize> {
+    pub(super) fn marks_to(
+        &mut self,
+        step: usize,
+        event: &LessonEvent,
+        filter: &Filter,
+    ) -> Option<usize> {
         let mut is_over = false;
         loop {
             let mut entered = 0;
-            let log = self.rehearsal.play().log();
+            let log = self.autoplay.play().log();
             let found = log.iter().position(|mark| {
-                if let Step::Entered(now) = mark.step {
+                if let LessonEvent::Entered(now) = mark.event {
                     entered = now;
                 }
-                entered == beat && mark.step == *step
+                entered == step && mark.event == *event
             });
             if let Some(place) = found {
                 let after = log.iter().skip(place + 1);
-                let answers = after.take_while(|mark| matches!(mark.step, Step::Answered(..)));
+                let answers =
+                    after.take_while(|mark| matches!(mark.event, LessonEvent::Answered(..)));
                 return Some(place + 1 + answers.count());
             }
             if is_over {
@@ -67,33 +75,33 @@ impl Author {
 /// The lesson played ahead in the learner's world, to check whether it works there.
 #[derive(Debug)]
 pub(super) struct Trial {
-    rehearsal: Rehearsal,
+    autoplay: Autoplay,
     /// The length of the log at the start of the check.
     from: usize,
-    /// The result, once known: the first beat that does not work, or none.
+    /// The result, once known: the first step that does not work, or none.
     fails_in: Option<Option<usize>>,
 }
 
 impl Player {
-    /// Creates a player for a lesson at the beginning of a beat, in the author's world.
+    /// Creates a player for a lesson at the beginning of a step, in the author's world.
     ///
     /// # Errors
     /// If the lesson's world is invalid.
-    pub fn for_lesson_at(lesson: Arc<Lesson>, beat: usize) -> Result<Self, TopologyError> {
-        Self::for_lesson_after(lesson, beat, &Step::Entered(beat))
+    pub fn for_lesson_at(lesson: Arc<Lesson>, step: usize) -> Result<Self, TopologyError> {
+        Self::for_lesson_after(lesson, step, &LessonEvent::Entered(step))
     }
 
-    /// Does the same for the moment after a step of the beat.
+    /// Does the same for the moment after a step of the step.
     pub(super) fn for_lesson_after(
         lesson: Arc<Lesson>,
-        beat: usize,
-        step: &Step,
+        step: usize,
+        event: &LessonEvent,
     ) -> Result<Self, TopologyError> {
         let mut player = Self::at_beginning(lesson)?;
         let Playback { timeline, lesson, .. } = &mut player.playback;
         lesson.meet_author();
-        let author = lesson.author.as_mut().filter(|_| *step != Step::Entered(0));
-        let place = author.and_then(|author| author.marks_to(beat, step, &timeline.filter));
+        let author = lesson.author.as_mut().filter(|_| *event != LessonEvent::Entered(0));
+        let place = author.and_then(|author| author.marks_to(step, event, &timeline.filter));
         if let Some(place) = place {
             player.playback.take_authors_world(place);
         }
@@ -108,10 +116,10 @@ impl LessonState {
         self.course.as_ref().is_some_and(|course| course.is_learners)
     }
 
-    /// Returns whether the check has found that a beat up to this one does not work in the learner's world.
-    fn fails_by(&self, beat: usize) -> bool {
+    /// Returns whether the check has found that a step up to this one does not work in the learner's world.
+    fn fails_by(&self, step: usize) -> bool {
         let fails_in = self.trial.as_ref().and_then(|trial| trial.fails_in.flatten());
-        fails_in.is_some_and(|fails_in| fails_in <= beat)
+        fails_in.is_some_and(|fails_in| fails_in <= step)
     }
 
     pub(super) fn meet_author(&mut self) {
@@ -122,17 +130,17 @@ impl LessonState {
 
     fn judge(&mut self) {
         let (Some(author), Some(trial)) = (&self.author, &mut self.trial) else { return };
-        let (own, other) = (author.rehearsal.play(), trial.rehearsal.play());
-        let unfinished = other.waiting() != Some(Waiting::End);
+        let (own, other) = (author.autoplay.play(), trial.autoplay.play());
+        let unfinished = other.waiting() != Some(WaitReason::End);
         let fails_in = first_difference(own, other, trial.from);
-        trial.fails_in = Some(fails_in.or_else(|| unfinished.then(|| other.beat())));
+        trial.fails_in = Some(fails_in.or_else(|| unfinished.then(|| other.step())));
     }
 
     /// Returns whether a check of the lesson has failed since its log had `marks` entries.
     pub(super) fn has_failed(&self, marks: usize) -> bool {
-        let log = self.play().map_or(&[][..], Play::log);
+        let log = self.play().map_or(&[][..], Playthrough::log);
         let mut new = log.iter().skip(marks);
-        new.any(|mark| matches!(mark.step, Step::Failed { .. }))
+        new.any(|mark| matches!(mark.event, LessonEvent::Failed { .. }))
     }
 }
 
@@ -151,7 +159,7 @@ impl Playback {
             }
             let trial = lesson.trial.as_mut().filter(|trial| trial.fails_in.is_none());
             let Some(trial) = trial else { return false };
-            if !trial.rehearsal.go_on(&mut |_| {}) {
+            if !trial.autoplay.go_on(&mut |_| {}) {
                 lesson.judge();
                 self.avoid_wrong_question();
                 return false;
@@ -163,23 +171,23 @@ impl Playback {
     /// Switches to the author's world if an open question has another answer in the learner's: its choices
     /// would not fit.
     pub(super) fn avoid_wrong_question(&mut self) {
-        let beat = self.lesson.play().map_or(0, Play::beat);
-        if self.lesson.fails_by(beat)
-            && matches!(self.lesson.waits_for(&self.timeline), Some(Waiting::Choice(_)))
+        let step = self.lesson.play().map_or(0, Playthrough::step);
+        if self.lesson.fails_by(step)
+            && matches!(self.lesson.waits_for(&self.timeline), Some(WaitReason::Choice(_)))
             && self.mode == Mode::Rest
             && self.timeline.history.at_head()
         {
-            self.change_world_if_needed(beat);
+            self.change_world_if_needed(step);
         }
     }
 
-    /// Switches to the author's world before a beat that would not work in the learner's.
-    pub(super) fn change_world_if_needed(&mut self, beat: usize) {
+    /// Switches to the author's world before a step that would not work in the learner's.
+    pub(super) fn change_world_if_needed(&mut self, step: usize) {
         if self.lesson.trial.is_none() {
             return;
         }
         while self.prepare(u32::MAX) {}
-        if self.lesson.fails_by(beat) {
+        if self.lesson.fails_by(step) {
             self.change_world(self.lesson.marks(), self.timeline.spot());
             // The lesson must be asked what it waits for there.
             self.follow_lesson();
@@ -197,12 +205,12 @@ impl Playback {
         let play = lesson.play()?;
         let log = play.log();
         let is_goal = |item: usize| {
-            let beat = play.lesson().beats.get(play.beat());
-            let part = beat.and_then(|beat| beat.items.get(item)).map(|item| &item.part);
+            let step = play.lesson().steps.get(play.step());
+            let part = step.and_then(|step| step.items.get(item)).map(|item| &item.part);
             matches!(part, Some(Part::Goal(_)))
         };
-        let done = |n: &usize| match log.get(*n).map(|mark| &mark.step) {
-            Some(Step::Passed(item)) => is_goal(*item),
+        let done = |n: &usize| match log.get(*n).map(|mark| &mark.event) {
+            Some(LessonEvent::Passed(item)) => is_goal(*item),
             _ => false,
         };
         let reached = (marks..log.len()).rfind(done).map(|place| place + 1);
@@ -211,24 +219,24 @@ impl Playback {
             return None;
         }
         let was_doing = failed && reached.is_none() && {
-            let failed = log.iter().rev().find_map(|mark| match mark.step {
-                Step::Failed { item, .. } => Some(item),
+            let failed = log.iter().rev().find_map(|mark| match mark.event {
+                LessonEvent::Failed { item, .. } => Some(item),
                 _ => None,
             });
             failed.is_some_and(is_goal)
         };
-        let (beat, last) = (play.beat(), log.last().map(|mark| mark.step.clone()));
+        let (step, last) = (play.step(), log.last().map(|mark| mark.event.clone()));
         lesson.meet_author();
         if let (Some(author), Some(last), false) = (&mut lesson.author, last, failed) {
-            author.marks_to(beat, &last, &timeline.filter);
+            author.marks_to(step, &last, &timeline.filter);
         }
         let (author, play) = (lesson.author.as_ref()?, lesson.play()?);
         let from = reached.unwrap_or(marks);
-        let differs = failed || first_difference(author.rehearsal.play(), play, from).is_some();
+        let differs = failed || first_difference(author.autoplay.play(), play, from).is_some();
         if !differs {
             if reached.is_some() {
                 lesson.trial = Some(Trial {
-                    rehearsal: Rehearsal::from(play.clone(), timeline.world().clone()),
+                    autoplay: Autoplay::from(play.clone(), timeline.world().clone()),
                     from: play.log().len(),
                     fails_in: None,
                 });
@@ -243,17 +251,17 @@ impl Playback {
     fn change_world(&mut self, marks: usize, left: Spot) -> bool {
         self.lesson.meet_author();
         let Some(play) = self.lesson.play() else { return false };
-        let mut beat = 0;
+        let mut step = 0;
         let mut last = None;
         for mark in play.log().iter().take(marks) {
-            match mark.step {
-                Step::Entered(entered) => (beat, last) = (entered, Some(mark.step.clone())),
-                Step::Passed(_) => last = Some(mark.step.clone()),
-                Step::Answered(..) | Step::Failed { .. } => {}
+            match mark.event {
+                LessonEvent::Entered(entered) => (step, last) = (entered, Some(mark.event.clone())),
+                LessonEvent::Passed(_) => last = Some(mark.event.clone()),
+                LessonEvent::Answered(..) | LessonEvent::Failed { .. } => {}
             }
         }
         let (Some(author), Some(last)) = (&mut self.lesson.author, last) else { return false };
-        let Some(place) = author.marks_to(beat, &last, &self.timeline.filter) else { return false };
+        let Some(place) = author.marks_to(step, &last, &self.timeline.filter) else { return false };
         self.remember();
         if let Some(moment) = self.undo.last_mut() {
             moment.spot = left;
@@ -268,7 +276,7 @@ impl Playback {
     /// Continues in the author's world from the point where the author's log had `marks` entries.
     pub(super) fn take_authors_world(&mut self, marks: usize) {
         let Some(author) = &self.lesson.author else { return };
-        let (mut own, history) = (author.rehearsal.play().clone(), author.rehearsal.history());
+        let (mut own, history) = (author.autoplay.play().clone(), author.autoplay.history());
         let Some(mark) = own.log().get(marks.saturating_sub(1)) else { return };
         let (position, at) = (mark.position, mark.at);
         let (history, track) = (history.clone(), author.track.fork(position));

@@ -1,7 +1,7 @@
 //! Presenting: one key leads through a lesson or a demonstration, and any step of it can be shown at once.
 
 use crate::kernel::LoggedInput;
-use crate::lesson::{Step, Waiting};
+use crate::lesson::{LessonEvent, WaitReason};
 use crate::view::LessonCommand;
 use crate::world::Input;
 
@@ -34,9 +34,9 @@ impl Player {
         let command = match lesson.waits_for(timeline) {
             // The presenter has gone back.
             None if self.part_again() => return,
-            Some(Waiting::Choice(item)) => LessonCommand::Choose(item, None),
-            Some(Waiting::Goal(_)) => LessonCommand::DoIt,
-            Some(Waiting::Stuck | Waiting::End) => return,
+            Some(WaitReason::Choice(item)) => LessonCommand::Choose(item, None),
+            Some(WaitReason::Goal(_)) => LessonCommand::DoIt,
+            Some(WaitReason::Stuck | WaitReason::End) => return,
             _ => LessonCommand::Next,
         };
         self.lesson_command(command);
@@ -59,10 +59,10 @@ impl Player {
     /// Returns false if it was not shown yet.
     fn part_again(&mut self) -> bool {
         let Some(play) = self.playback.lesson.play() else { return false };
-        if !play.has_read_beat() {
+        if !play.has_read_step() {
             return self.play_known();
         }
-        if play.beat() >= play.furthest() {
+        if play.step() >= play.furthest() {
             return false;
         }
         self.lesson_command(LessonCommand::Next);
@@ -86,7 +86,7 @@ impl Player {
 
     /// Goes to a step of the lesson that was not reached yet. It begins as if the lesson had done everything
     /// before by itself.
-    pub(super) fn jump_to(&mut self, beat: usize) {
+    pub(super) fn jump_to(&mut self, step: usize) {
         self.playback.remember();
         let Playback { timeline, lesson, undo, .. } = &mut self.playback;
         if let Some(moment) = undo.last_mut() {
@@ -94,8 +94,8 @@ impl Player {
         }
         lesson.meet_author();
         let author = lesson.author.as_mut();
-        let entered = Step::Entered(beat);
-        let place = author.and_then(|author| author.marks_to(beat, &entered, &timeline.filter));
+        let entered = LessonEvent::Entered(step);
+        let place = author.and_then(|author| author.marks_to(step, &entered, &timeline.filter));
         let Some(place) = place else { return };
         self.playback.take_authors_world(place);
         self.continue_lesson();

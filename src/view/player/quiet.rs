@@ -1,6 +1,6 @@
 //! Checks whether a world is at rest: nothing visible happens by itself any more.
 
-use crate::client::{Client, Doing};
+use crate::client::{Activity, Client};
 use crate::kernel::{EventKind, ProcState, Time};
 use crate::nats::api::AckPolicy;
 use crate::view::cast::Cast;
@@ -54,13 +54,15 @@ pub(super) fn sourcings_are(world: &World) -> bool {
 /// Returns whether all applications only wait for messages, and none will be restarted.
 fn apps_are(world: &World) -> bool {
     let kind = |client: &Client| client.program().map(|program| program.behaviour().kind());
-    world.clients().all(|(process, state, client)| match client.doing() {
-        None | Some(Doing::Off | Doing::Done) => true,
+    world.clients().all(|(process, state, client)| match client.activity() {
+        None | Some(Activity::Off | Activity::Done) => true,
         _ if state == ProcState::Paused => true,
-        Some(Doing::Crashed { .. }) => !world.sim().will_start(process),
-        Some(Doing::Idle) => kind(client) != Some("publisher"),
-        Some(Doing::Says { .. }) => kind(client) == Some("config"),
-        Some(Doing::Preparing { .. } | Doing::Publishing { .. } | Doing::Working { .. }) => false,
+        Some(Activity::Crashed { .. }) => !world.sim().will_start(process),
+        Some(Activity::Idle) => kind(client) != Some("publisher"),
+        Some(Activity::Says { .. }) => kind(client) == Some("config"),
+        Some(
+            Activity::Preparing { .. } | Activity::Publishing { .. } | Activity::Working { .. },
+        ) => false,
     })
 }
 

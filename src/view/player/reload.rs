@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::lesson::link::{Link, SceneRef};
-use crate::lesson::{Lesson, Step};
+use crate::lesson::{Lesson, LessonEvent};
 use crate::view::{LessonCommand, PlayerCommand};
 
 use super::Player;
@@ -23,7 +23,7 @@ impl Player {
         let (mut branch, mut position) = (timeline.history.current(), timeline.world().position());
         // A step that is still being shown begins again.
         let is_shown = self.playback.mode != Mode::Film || place.left.is_some();
-        let before = if is_shown { None } else { course.play.before_beat() };
+        let before = if is_shown { None } else { course.play.before_step() };
         let play = before.as_ref().unwrap_or(&course.play);
         if place.left.is_none() {
             // All of the lesson, even if the reader has gone back in it.
@@ -36,7 +36,7 @@ impl Player {
         let link =
             Link::up_to(SceneRef::default(), inputs, position).in_lesson(Some(place)).encode();
         let (last, parts) = play.place();
-        let numbers = [play.beat(), last, parts].into_iter().map(Some);
+        let numbers = [play.step(), last, parts].into_iter().map(Some);
         let digit = |n: Option<usize>| n.map_or('-', |n| char::from(ZERO.saturating_add(n as u8)));
         let digits: String = numbers.chain(play.answers()).map(digit).collect();
         Some(digits + " " + &link)
@@ -48,18 +48,19 @@ impl Player {
         let (digits, link) = state.split_once(' ')?;
         let (numbers, answers) = digits.split_at_checked(3)?;
         let number = |n: usize| Some(usize::from(numbers.as_bytes().get(n)?.saturating_sub(ZERO)));
-        let (beat, last, parts) = (number(0)?, number(1)?, number(2)?);
+        let (step, last, parts) = (number(0)?, number(1)?, number(2)?);
         let link = Link::decode(link).ok()?;
         let place = link.lesson.as_ref().filter(|place| place.file == *lesson.file)?;
         let mut player = Self::at_beginning(Arc::clone(lesson)).ok()?;
         if player.playback.does_again(place, answers, &link.inputs(), link.position) {
             player.show_resumed(link.position);
         } else {
-            let step = parts.checked_sub(1).map_or(Step::Entered(last), Step::Passed);
-            player = Self::for_lesson_after(Arc::clone(lesson), last, &step).ok()?;
+            let event =
+                parts.checked_sub(1).map_or(LessonEvent::Entered(last), LessonEvent::Passed);
+            player = Self::for_lesson_after(Arc::clone(lesson), last, &event).ok()?;
         }
-        if player.playback.lesson.is_on_course(&player.playback.timeline) && beat < last {
-            player.command(PlayerCommand::Lesson(LessonCommand::GoTo(beat)));
+        if player.playback.lesson.is_on_course(&player.playback.timeline) && step < last {
+            player.command(PlayerCommand::Lesson(LessonCommand::GoTo(step)));
         }
         Some(player)
     }
@@ -118,7 +119,7 @@ mod tests {
         let mut again = reloaded(&player, &lesson);
         assert_eq!(again.world().digest(), player.world().digest());
         let (is, was) = (panel(&mut again), panel(&mut player));
-        assert_eq!((is.beat, is.next, is.is_free), (was.beat, was.next, was.is_free));
+        assert_eq!((is.step, is.next, is.is_free), (was.step, was.next, was.is_free));
     }
 
     /// Looking at things is no input, so the same world cannot be made again.
@@ -136,6 +137,6 @@ mod tests {
         while player.tick(16.0) {}
         assert_eq!(panel(&mut player).next, NextStep::End);
         let again = panel(&mut reloaded(&player, &lesson));
-        assert_eq!((again.beat, again.next), (1, NextStep::End));
+        assert_eq!((again.step, again.next), (1, NextStep::End));
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::kernel::LoggedInput;
 use crate::lesson::link::LessonPlace;
-use crate::lesson::{Lesson, Move, Waiting};
+use crate::lesson::{Lesson, PollResult, WaitReason};
 use crate::world::{Input, TopologyError};
 
 use super::Player;
@@ -74,7 +74,7 @@ impl Playback {
             let next = inputs.get(checked).filter(|logged| logged.position <= here).cloned();
             let Some(play) = self.lesson.play() else { return false };
             let (waiting, known) = (play.waiting(), play.log().len());
-            let is_stop = !matches!(waiting, Some(Waiting::Goal(_) | Waiting::Engine));
+            let is_stop = !matches!(waiting, Some(WaitReason::Goal(_) | WaitReason::Engine));
             let has_read = known >= place.marks;
             if has_read && place.left.is_some_and(|left| left <= here) {
                 // The remaining inputs were given beside the lesson.
@@ -96,13 +96,13 @@ impl Playback {
             }
             let Some(course) = self.lesson.course.as_mut() else { return false };
             let goes_on = match waiting {
-                Some(Waiting::Choice(item)) => {
+                Some(WaitReason::Choice(item)) => {
                     let answer = answers.chars().nth(course.play.answers().count());
                     let answer = answer.and_then(|digit| digit.to_digit(10));
                     course.play.choose(item, answer.map(|n| n as usize))
                 }
-                Some(Waiting::Next) => course.play.next(self.timeline.world()).is_some(),
-                Some(Waiting::Engine | Waiting::Goal(_) | Waiting::End) => self.step_on(),
+                Some(WaitReason::Next) => course.play.next(self.timeline.world()).is_some(),
+                Some(WaitReason::Engine | WaitReason::Goal(_) | WaitReason::End) => self.step_on(),
                 _ => false,
             };
             if !goes_on {
@@ -118,7 +118,7 @@ impl Playback {
         let Some(course) = &mut self.lesson.course else { return };
         let mut helped = course.play.clone();
         if helped.do_it()
-            && let Move::Give(inputs) = helped.poll(self.timeline.world())
+            && let PollResult::Apply(inputs) = helped.poll(self.timeline.world())
             && inputs.first() == Some(&input)
         {
             course.play = helped;

@@ -1,7 +1,7 @@
 //! Steps that matter, on the scenes that people demonstrate.
 
 use super::*;
-use crate::client::Doing;
+use crate::client::Activity;
 use crate::view::content;
 use crate::world::faults::{CRASH, LOSE_ACK, PAUSE};
 use crate::world::scenes::{config_bucket, one_order, two_regions, work_queue};
@@ -59,7 +59,7 @@ fn a_dead_workers_task_is_redelivered_a_few_steps_later() {
     let worker = player.world().process("worker-1").unwrap();
     let works = |player: &Player| {
         let client = player.world().client(worker).unwrap();
-        matches!(client.doing(), Some(Doing::Working { .. }))
+        matches!(client.activity(), Some(Activity::Working { .. }))
     };
     for _ in 0..40 {
         if works(&player) {
@@ -226,7 +226,7 @@ fn three_clicks_lead_to_a_duplicate_after_a_timeout() {
         player.enter("app set publisher-1 running no");
         run(&mut player);
         let app = player.world().client(player.world().process("publisher-1").unwrap()).unwrap();
-        let published = app.program().unwrap().tally().published;
+        let published = app.program().unwrap().counters().published;
         let stream = player.world().stream(0, "ORDERS").unwrap();
         let messages = content::state(stream.best().unwrap().stream).messages;
         assert_eq!(messages - published, duplicates, "message IDs: {ids}");

@@ -75,13 +75,13 @@ fn a_click_prints_the_result_that_a_typed_line_has() {
 #[test]
 fn lines_are_typed_at_the_console_that_was_selected_last() {
     let mut player = Player::new(World::new(whole_picture()).unwrap());
-    assert_eq!(player.playback.timeline.typist(), "cli");
-    for (selected, typist) in
+    assert_eq!(player.playback.timeline.console_client(), "cli");
+    for (selected, console_client) in
         [("cli-eu-west", "cli-eu-west"), ("shop-us", "cli-eu-west"), ("cli", "cli")]
     {
         let process = player.world().process(selected).unwrap();
         player.command(PlayerCommand::Select(Some(Entity::App(process))));
-        assert_eq!(player.playback.timeline.typist(), typist);
+        assert_eq!(player.playback.timeline.console_client(), console_client);
     }
 }
 

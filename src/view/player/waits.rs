@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::lesson::model::Part;
 use crate::lesson::prose::{Block, plain};
-use crate::lesson::{Lesson, Waiting};
+use crate::lesson::{Lesson, WaitReason};
 use crate::view::{LessonCommand, PlayerCommand};
 use crate::world::TopologyError;
 
@@ -26,8 +26,8 @@ const MOST_COMMANDS: usize = 500;
 /// A wait of the reader.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Wait {
-    /// The title of the beat.
-    pub beat: String,
+    /// The title of the step.
+    pub step: String,
     /// The action before it.
     pub after: &'static str,
     /// Its length in milliseconds.
@@ -76,25 +76,25 @@ pub fn pacing(lesson: &Arc<Lesson>) -> Result<Pacing, TopologyError> {
             told.extend(said.filter(|said| told.last() != Some(said)));
         }
         let Some(play) = player.playback.lesson.play() else { break };
-        let beat = lesson.beats.get(play.beat());
-        let title = beat.map_or_else(String::new, |beat| beat.title.clone());
-        pacing.waits.push(Wait { beat: title, after, ms, told });
+        let step = lesson.steps.get(play.step());
+        let title = step.map_or_else(String::new, |step| step.title.clone());
+        pacing.waits.push(Wait { step: title, after, ms, told });
         let command = match play.waiting() {
-            Some(Waiting::Next) => LessonCommand::Next,
-            Some(Waiting::Choice(item)) => {
-                let part = beat.and_then(|beat| beat.items.get(item)).map(|item| &item.part);
+            Some(WaitReason::Next) => LessonCommand::Next,
+            Some(WaitReason::Choice(item)) => {
+                let part = step.and_then(|step| step.items.get(item)).map(|item| &item.part);
                 let expected = match part {
                     Some(Part::Ask(ask)) => Some(ask.expected),
                     _ => None,
                 };
                 LessonCommand::Choose(item, expected)
             }
-            Some(Waiting::Goal(_)) => LessonCommand::DoIt,
-            Some(Waiting::End) => {
+            Some(WaitReason::Goal(_)) => LessonCommand::DoIt,
+            Some(WaitReason::End) => {
                 pacing.ended = true;
                 break;
             }
-            Some(Waiting::Engine | Waiting::Stuck) | None => break,
+            Some(WaitReason::Engine | WaitReason::Stuck) | None => break,
         };
         after = match command {
             LessonCommand::Next => "Next",
@@ -113,7 +113,7 @@ fn reading_ms(lesson: &Lesson) -> f64 {
     let words = |text: &str| text.split_whitespace().count() as f64;
     let mut count = 0.0;
     let mut thinking = 0.0;
-    for item in lesson.beats.iter().flat_map(|beat| &beat.items) {
+    for item in lesson.steps.iter().flat_map(|step| &step.items) {
         match &item.part {
             Part::Prose(Block::Paragraph(text)) => count += words(&plain(text)),
             Part::Prose(Block::List(points)) => {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::client::behaviour::Job;
-use crate::client::{Behaviour, Call, Client, Doing, Outcome};
+use crate::client::{Activity, Behaviour, Call, Client, Outcome};
 use crate::kernel::{ProcId, Time};
 use crate::view::a11y;
 use crate::view::cast::Cast;
@@ -102,7 +102,7 @@ fn app(view: View<'_>, room: &mut Room, place: AppPlace) -> Option<AppPill> {
         process,
         rect,
         icon: icon(view.cast, process, client),
-        leads: client.and_then(|client| client.program()?.knowledge()?.leads).is_some(),
+        leads: client.and_then(|client| client.program()?.kv_data()?.leads).is_some(),
         name: label(
             world.short_name(process),
             if low { rect.h / 2.0 + 4.0 } else { 18.0 },
@@ -112,7 +112,7 @@ fn app(view: View<'_>, room: &mut Room, place: AppPlace) -> Option<AppPill> {
         does: Some(label(&does, 33.0, TextStyle::SmallMono, tone(client)))
             .filter(|label| !low && !label.text.is_empty()),
         state,
-        is_off: client.and_then(Client::doing) == Some(Doing::Off),
+        is_off: client.and_then(Client::activity) == Some(Activity::Off),
         connected_to: client.and_then(|client| client.connection().connected_to()),
         button,
         mark: mark(view.cast, view.faults, process, rect.w)
@@ -169,7 +169,7 @@ const LOW: f64 = 40.0;
 
 /// Returns the ring of an app that works on a message.
 fn work(client: &Client, now: Time, rect: Rect) -> Option<WorkRing> {
-    let Doing::Working { task, since, until, .. } = client.doing()? else { return None };
+    let Activity::Working { task, since, until, .. } = client.activity()? else { return None };
     let centre = Point::new(rect.right() - RING - 8.0, rect.y + rect.h / 2.0);
     let tone = Token::of_subject(&task.subject);
     let label = Label {
@@ -184,9 +184,9 @@ fn work(client: &Client, now: Time, rect: Rect) -> Option<WorkRing> {
 
 /// Returns the colour of an app's activity.
 fn tone(client: Option<&Client>) -> Token {
-    match client.and_then(Client::doing) {
-        Some(Doing::Crashed { .. }) => Token::Fault,
-        Some(Doing::Working { .. }) => Token::Text,
+    match client.and_then(Client::activity) {
+        Some(Activity::Crashed { .. }) => Token::Fault,
+        Some(Activity::Working { .. }) => Token::Text,
         _ => Token::Muted,
     }
 }
@@ -288,7 +288,7 @@ fn watched(client: &Client) -> Option<String> {
 /// Returns the number of messages that an app's subscriptions have received.
 fn received(client: &Client) -> Option<u64> {
     if let Some(program) = client.program() {
-        return Some(program.tally().received).filter(|received| *received > 0);
+        return Some(program.counters().received).filter(|received| *received > 0);
     }
     let counts = client.ops().filter_map(|(_, op)| {
         let listens = match &*op.call {

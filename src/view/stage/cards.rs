@@ -245,7 +245,7 @@ fn upload_began(cast: Cast<'_>) -> Option<Time> {
         world.clients().filter(|(process, ..)| world.sim().state(*process) == Some(ProcState::Up));
     let uploads = |op: &OpRecord| {
         op.outcome.is_none()
-            && matches!(&*op.call, Call::Object(call) if call.act == object::Act::Put)
+            && matches!(&*op.call, Call::Object(call) if call.act == object::OpKind::Put)
     };
     let began = running.flat_map(|(.., client)| client.ops()).filter(|(_, op)| uploads(op));
     began.map(|(_, op)| op.started).min()

@@ -110,7 +110,7 @@ fn who_has_read_a_key_does_not_watch_it() {
     let mut player = player(config_bucket());
     let before = watchers(&mut player);
     let history = kv::Op {
-        act: kv::Act::History,
+        act: kv::OpKind::History,
         bucket: "config".to_owned(),
         key: "db.host".to_owned(),
         ..kv::Op::default()

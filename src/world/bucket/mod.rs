@@ -99,9 +99,11 @@ impl<'a> Place<'a> {
         if let Some((bucket, key)) = subject.strip_prefix("$KV.").and_then(|s| s.split_once('.')) {
             return Some(Self::Key { bucket, key });
         }
-        Some(match object::name::place(subject)? {
-            object::name::Place::Chunk { bucket, nuid } => Self::Chunk { store: bucket, nuid },
-            object::name::Place::Meta { bucket, name } => {
+        Some(match object::name::subject_kind(subject)? {
+            object::name::SubjectKind::Chunk { bucket, nuid } => {
+                Self::Chunk { store: bucket, nuid }
+            }
+            object::name::SubjectKind::Meta { bucket, name } => {
                 Self::Meta { store: bucket, object: name }
             }
         })

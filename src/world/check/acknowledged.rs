@@ -64,8 +64,8 @@ impl Acknowledged {
     }
 
     fn ended(&mut self, cluster: usize, call: &Call, outcome: &Outcome) {
-        if let (Call::Kv(op), Outcome::Kv(Ok(kv::Got::Revision(seq)))) = (call, outcome)
-            && op.act == kv::Act::Put
+        if let (Call::Kv(op), Outcome::Kv(Ok(kv::KvResult::Revision(seq)))) = (call, outcome)
+            && op.act == kv::OpKind::Put
             && op.domain.is_none()
         {
             let (stream, seq, text) = (op.stream().into(), *seq, op.value.clone());

@@ -1,7 +1,7 @@
 //! A key-value bucket with a configuration: one application watches it, two write.
 
 use crate::client::behaviour::{Job, KvApp, Publisher};
-use crate::client::kv::{Act, Bucket, Op};
+use crate::client::kv::{Bucket, Op, OpKind};
 use crate::client::{Behaviour, Call};
 use crate::kernel::Span;
 
@@ -51,7 +51,7 @@ pub fn config_bucket() -> Topology {
         ..Bucket::default()
     };
     let config = Some(Box::new(bucket));
-    let add = Op { config, ..Op::new(Act::Add, "config") };
+    let add = Op { config, ..Op::new(OpKind::Add, "config") };
     topology.setup = vec![does(Call::Kv(Box::new(add)))];
     let first = [
         ("db.host", "localhost"),
@@ -60,7 +60,7 @@ pub fn config_bucket() -> Topology {
         ("log.level", "info"),
     ];
     for (key, value) in first {
-        let put = Op::key(Act::Put, "config", key).value(value);
+        let put = Op::key(OpKind::Put, "config", key).value(value);
         topology.setup.push(does(Call::Kv(Box::new(put))));
     }
     topology

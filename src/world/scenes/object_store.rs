@@ -1,6 +1,6 @@
 //! An object store: each object is a row of chunks and a meta message; one upload was interrupted.
 
-use crate::client::object::{Act, BucketConfig, Content, ObjectMeta, Op};
+use crate::client::object::{BucketConfig, Content, ObjectMeta, Op, OpKind};
 use crate::client::{Call, Draft};
 
 use super::{Role, Scene, Topology, client, does};
@@ -30,7 +30,7 @@ pub fn object_store() -> Topology {
     let mut topology = Topology::single(CLUSTER, &["n1", "n2", "n3"]);
     topology.clients = vec![client("cli", CLUSTER, "n2", Role::Console)];
     let config = BucketConfig { replicas: Some(3), ..BucketConfig::default() };
-    let add = Op { config: Some(Box::new(config)), ..Op::new(Act::Add, "assets") };
+    let add = Op { config: Some(Box::new(config)), ..Op::new(OpKind::Add, "assets") };
     topology.setup = vec![does(Call::Object(Box::new(add)))];
     let objects = [
         (

@@ -2,7 +2,7 @@
 //! collects all.
 
 use crate::client::behaviour::{Job, KvApp, Publisher, Source, Subscriber, Worker};
-use crate::client::kv::{Act, Bucket, Op};
+use crate::client::kv::{Bucket, Op, OpKind};
 use crate::client::object::{Content, Op as ObjectOp};
 use crate::client::{Behaviour, Call, Deliver, Dialect};
 use crate::kernel::{LinkSpec, Span};
@@ -178,7 +178,7 @@ fn setup() -> Vec<Setup> {
     setup.push(bucket(first.name, Bucket { history: 5, ..Bucket::default() }));
     let values = [("db.host", "db-0.internal"), ("db.port", "5432"), ("log.level", "info")];
     for (key, value) in values {
-        let put = Op::key(Act::Put, "config", key).value(value);
+        let put = Op::key(OpKind::Put, "config", key).value(value);
         setup.push(asked(first.name, Call::Kv(Box::new(put))));
     }
     setup.push(stream(
@@ -245,5 +245,5 @@ fn bucket(cluster: &str, config: Bucket) -> Setup {
     let config = Some(Box::new(Bucket { replicas: 3, direct: true, ..config }));
     // As the nats command does: the Python client does not know mirrored buckets.
     let dialect = Dialect::Go;
-    asked(cluster, Call::Kv(Box::new(Op { config, dialect, ..Op::new(Act::Add, "config") })))
+    asked(cluster, Call::Kv(Box::new(Op { config, dialect, ..Op::new(OpKind::Add, "config") })))
 }

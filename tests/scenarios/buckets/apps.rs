@@ -1,8 +1,8 @@
 //! Applications that use key-value buckets, in whole worlds: for configuration, registration, leader
 //! election, and a counter with concurrent updates.
 
-use windtunnel::client::kv::{Act, Bucket, Got, Op};
-use windtunnel::client::{Behaviour, Doing, Note as ClientNote, Outcome, Turn};
+use windtunnel::client::kv::{Bucket, KvResult, Op, OpKind};
+use windtunnel::client::{Activity, Behaviour, KvAppEvent, Note as ClientNote, Outcome};
 use windtunnel::kernel::{EventKind, Span, Time};
 use windtunnel::world::{ClientSpec, Note, Role};
 
@@ -34,26 +34,26 @@ fn with_apps(ttl: Span, markers: bool, apps: &[Spec<'_>]) -> Cluster {
 }
 
 fn value(cluster: &mut Cluster, key: &str) -> Option<String> {
-    match cluster.client("app").call(Op::key(Act::Get, BUCKET, key).call()) {
-        Outcome::Kv(Ok(Got::Entry(entry))) => Some(entry.text()),
+    match cluster.client("app").call(Op::key(OpKind::Get, BUCKET, key).call()) {
+        Outcome::Kv(Ok(KvResult::Entry(entry))) => Some(entry.text()),
         Outcome::Kv(Err(_)) => None,
         other => panic!("{other:?}"),
     }
 }
 
 fn says(cluster: &Cluster, app: &str) -> String {
-    match cluster.state_of(app).doing() {
-        Some(Doing::Says { what }) => what.to_string(),
+    match cluster.state_of(app).activity() {
+        Some(Activity::Says { what }) => what.to_string(),
         other => format!("{other:?}"),
     }
 }
 
 /// Returns the notable events of an application, with their times.
-fn turns(cluster: &Cluster, app: &str) -> Vec<(Time, Turn, String)> {
+fn turns(cluster: &Cluster, app: &str) -> Vec<(Time, KvAppEvent, String)> {
     let process = cluster.world.process(app).unwrap();
     let events = cluster.world.sim().trace().iter().filter(|event| event.place == process);
     let turns = events.filter_map(|event| match &event.kind {
-        EventKind::Note(Note::Client(ClientNote::Turn { turn, text })) => {
+        EventKind::Note(Note::Client(ClientNote::KvAppEvent { turn, text })) => {
             Some((event.at, *turn, text.to_string()))
         }
         _ => None,
@@ -71,9 +71,9 @@ fn a_service_reloads_its_configuration() {
     cluster.client("app").put_value("db.port", "5432");
     cluster.pass(Span::secs(1));
     assert_eq!(says(&cluster, "api"), "db.host = db1, 1 more");
-    let has = cluster.state_of("api").program().unwrap().knowledge().unwrap().values;
+    let has = cluster.state_of("api").program().unwrap().kv_data().unwrap().values;
     assert_eq!(has.get("db.port").map(String::as_str), Some("5432"));
-    cluster.client("app").done(Op::key(Act::Delete, BUCKET, "db.host"));
+    cluster.client("app").done(Op::key(OpKind::Delete, BUCKET, "db.host"));
     cluster.pass(Span::secs(1));
     assert_eq!(says(&cluster, "api"), "db.port = 5432");
     let told: Vec<String> = turns(&cluster, "api").into_iter().map(|(_, _, text)| text).collect();
@@ -102,8 +102,8 @@ fn a_service_that_dies_is_gone_with_its_ttl() {
     cluster.pass(Span::secs(4));
     assert!(value(&mut cluster, "svc.two").is_some());
     cluster.pass(Span::secs(5));
-    let keys = cluster.client("app").done(Op::new(Act::Keys, BUCKET));
-    assert_eq!(keys, Got::Keys(vec!["svc.one".to_owned()]));
+    let keys = cluster.client("app").done(Op::new(OpKind::Keys, BUCKET));
+    assert_eq!(keys, KvResult::Keys(vec!["svc.one".to_owned()]));
     // An application that is switched off deregisters itself.
     cluster.client("one").set("running", "off");
     cluster.pass(Span::millis(500));
@@ -117,7 +117,7 @@ fn a_leader_is_elected_and_follows_the_rules() {
     let names = ["a", "b", "c1"];
     let mut cluster = with_apps(Span::secs(6), false, &apps);
     let leaders = |cluster: &Cluster| -> Vec<&str> {
-        let leads = |app: &&str| cluster.state_of(app).program()?.knowledge()?.leads;
+        let leads = |app: &&str| cluster.state_of(app).program()?.kv_data()?.leads;
         names.into_iter().filter(|app| leads(app).is_some()).collect()
     };
     cluster.pass(Span::secs(10));
@@ -131,7 +131,7 @@ fn a_leader_is_elected_and_follows_the_rules() {
     let second = leaders(&cluster);
     let [second] = second.as_slice() else { panic!("{second:?} lead") };
     let (at, turn, _) = turns(&cluster, second).last().unwrap().clone();
-    assert_eq!(turn, Turn::Leads);
+    assert_eq!(turn, KvAppEvent::Leads);
     assert!(at.since(died) > Span::secs(3), "{:?}", at.since(died));
     // The leader is frozen for longer than its key lives, and steps down by itself when it resumes.
     cluster.client(second).freeze();
@@ -140,7 +140,7 @@ fn a_leader_is_elected_and_follows_the_rules() {
     cluster.pass(Span::millis(100));
     assert_eq!(leaders(&cluster).len(), 1);
     let (_, turn, text) = turns(&cluster, second).last().unwrap().clone();
-    assert_eq!(turn, Turn::StepsDown, "{text}");
+    assert_eq!(turn, KvAppEvent::StepsDown, "{text}");
     // A leader that is switched off steps down at once.
     let third = leaders(&cluster)[0];
     cluster.client(third).set("running", "off");
@@ -158,7 +158,7 @@ fn a_leader_without_a_deadline_learns_from_the_wrong_last_sequence() {
     cluster.client("app").put_value("leader", "usurper");
     cluster.pass(Span::secs(3));
     let (_, turn, text) = turns(&cluster, "a").last().unwrap().clone();
-    assert_eq!(turn, Turn::StepsDown);
+    assert_eq!(turn, KvAppEvent::StepsDown);
     assert!(text.starts_with("wrong last sequence: "), "{text}");
     assert_eq!(says(&cluster, "a"), "follower");
 }
@@ -172,7 +172,7 @@ fn two_that_count_lose_nothing_if_they_update_and_something_if_they_put() {
             with_apps(Span::ZERO, false, &[("x", "counter", knobs), ("y", "counter", knobs)]);
         cluster.pass(Span::secs(60));
         for app in ["x", "y"] {
-            let tally = *cluster.state_of(app).program().unwrap().tally();
+            let tally = *cluster.state_of(app).program().unwrap().counters();
             assert_eq!(tally.acked, 20, "{app}");
             assert_eq!(says(&cluster, app), "Some(Done)");
         }

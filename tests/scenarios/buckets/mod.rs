@@ -6,7 +6,7 @@ mod requests;
 mod ttl;
 
 use windtunnel::client::Dialect;
-use windtunnel::client::kv::{Act, Bucket, Got, Op};
+use windtunnel::client::kv::{Bucket, KvResult, Op, OpKind};
 
 use crate::cluster::{App, Cluster};
 
@@ -21,7 +21,7 @@ fn with_bucket(dialect: Dialect) -> Cluster {
 
 /// Returns the operation that creates the bucket `b`.
 fn add(config: Bucket) -> Op {
-    Op { config: Some(Box::new(config)), ..Op::new(Act::Add, "b") }
+    Op { config: Some(Box::new(config)), ..Op::new(OpKind::Add, "b") }
 }
 
 /// Returns the operation as Go's client performs it, on which the CLI is based.
@@ -32,8 +32,8 @@ fn go(op: Op) -> Op {
 impl App<'_> {
     /// Puts a value into the bucket `b`, like nats-py. Returns its revision.
     fn put_value(&mut self, key: &str, value: &str) -> u64 {
-        match self.done(Op::key(Act::Put, "b", key).value(value)) {
-            Got::Revision(revision) => revision,
+        match self.done(Op::key(OpKind::Put, "b", key).value(value)) {
+            KvResult::Revision(revision) => revision,
             other => panic!("{other:?}"),
         }
     }

@@ -2,7 +2,7 @@
 //! and from Go's client where the console follows that.
 
 use serde_json::{Value, json};
-use windtunnel::client::kv::{Act, Bucket, Entry, Got, KvError, Op, Operation};
+use windtunnel::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation};
 use windtunnel::client::{Call, Dialect, Outcome};
 use windtunnel::kernel::Span;
 
@@ -28,7 +28,7 @@ fn a_bucket_is_made_with_one_request() {
     let mut cluster = Cluster::of(1);
     let mut app = cluster.client("app");
     let config = Bucket { history: 5, ttl: Span::secs(3600), ..Bucket::default() };
-    app.done(Op { config: Some(Box::new(config)), ..Op::new(Act::Add, "config") });
+    app.done(Op { config: Some(Box::new(config)), ..Op::new(OpKind::Add, "config") });
     assert_eq!(
         app.sent(),
         [concat!(
@@ -47,18 +47,18 @@ fn writes_are_messages_to_the_key() {
     let mut app = cluster.client("app");
     assert_eq!(app.put_value("db.host", "localhost"), 1);
     assert_eq!(app.sent(), ["PUB $KV.b.db.host localhost"]);
-    let update = |last| Op::key(Act::Update, "b", "db.host").value("v").revision(last);
-    assert_eq!(app.done(update(1)), Got::Revision(2));
+    let update = |last| Op::key(OpKind::Update, "b", "db.host").value("v").revision(last);
+    assert_eq!(app.done(update(1)), KvResult::Revision(2));
     let KvError::WrongLast(error) = app.refused(update(1)) else { panic!("not refused") };
     assert_eq!((error.err_code, &*error.description), (10071, "wrong last sequence: 2"));
     assert_eq!(app.sent(), vec![format!("PUB $KV.b.db.host {EXPECTED}: 1 v"); 2]);
-    app.done(Op::key(Act::Delete, "b", "db.host"));
-    app.done(Op::key(Act::Delete, "b", "db.host").revision(3));
+    app.done(Op::key(OpKind::Delete, "b", "db.host"));
+    app.done(Op::key(OpKind::Delete, "b", "db.host").revision(3));
     // Revision 0 is no condition, and nats-py's purge has none.
-    app.done(Op::key(Act::Delete, "b", "db.host").revision(0));
-    app.done(Op::key(Act::Purge, "b", "db.host").revision(1));
+    app.done(Op::key(OpKind::Delete, "b", "db.host").revision(0));
+    app.done(Op::key(OpKind::Purge, "b", "db.host").revision(1));
     let ttl = Some(Span::secs(1));
-    app.done(Op { ttl, ..Op::key(Act::Purge, "b", "db.host") });
+    app.done(Op { ttl, ..Op::key(OpKind::Purge, "b", "db.host") });
     assert_eq!(
         app.sent(),
         [
@@ -75,19 +75,19 @@ fn writes_are_messages_to_the_key() {
 fn a_create_looks_at_the_marker_that_is_in_its_way() {
     let mut cluster = with_bucket(Dialect::Python);
     let mut app = cluster.client("app");
-    let create = || Op::key(Act::Create, "b", "k").value("v");
+    let create = || Op::key(OpKind::Create, "b", "k").value("v");
     let put = |last| format!("PUB $KV.b.k {EXPECTED}: {last} v");
     let get = r#"PUB $JS.API.STREAM.MSG.GET.KV_b {"last_by_subj":"$KV.b.k"}"#;
-    assert_eq!(app.done(create()), Got::Revision(1));
+    assert_eq!(app.done(create()), KvResult::Revision(1));
     assert_eq!(app.sent(), [put(0)]);
     let KvError::Exists(error) = app.refused(create()) else { panic!("not refused") };
     assert_eq!(error.err_code, 10071);
     assert_eq!(app.sent(), [&put(0), get]);
-    app.done(Op::key(Act::Delete, "b", "k"));
+    app.done(Op::key(OpKind::Delete, "b", "k"));
     app.sent();
-    assert_eq!(app.done(create()), Got::Revision(3));
+    assert_eq!(app.done(create()), KvResult::Revision(3));
     assert_eq!(app.sent(), [&put(0), get, &put(2)]);
-    let ttl = Op { ttl: Some(Span::secs(9)), ..Op::key(Act::Create, "b", "t") };
+    let ttl = Op { ttl: Some(Span::secs(9)), ..Op::key(OpKind::Create, "b", "t") };
     app.done(ttl);
     assert_eq!(app.sent(), [format!("PUB $KV.b.t {EXPECTED}: 0 Nats-TTL: 9")]);
 }
@@ -99,12 +99,12 @@ fn reads_go_to_the_leader_or_directly() {
     app.put_value("k", "one");
     app.put_value("k", "two");
     app.sent();
-    let get = |revision| Op { revision, ..Op::key(Act::Get, "b", "k") };
+    let get = |revision| Op { revision, ..Op::key(OpKind::Get, "b", "k") };
     for (revision, value, seq) in [(None, "two", 2), (Some(1), "one", 1), (Some(0), "two", 2)] {
-        let Got::Entry(entry) = app.done(get(revision)) else { panic!("no entry") };
+        let KvResult::Entry(entry) = app.done(get(revision)) else { panic!("no entry") };
         assert_eq!((&*entry.text(), entry.revision), (value, seq));
     }
-    assert_eq!(app.refused(Op::key(Act::Get, "b", "none")), KvError::KeyNotFound);
+    assert_eq!(app.refused(Op::key(OpKind::Get, "b", "none")), KvError::KeyNotFound);
     assert_eq!(
         app.sent(),
         [
@@ -114,11 +114,11 @@ fn reads_go_to_the_leader_or_directly() {
             r#"PUB $JS.API.STREAM.MSG.GET.KV_b {"last_by_subj":"$KV.b.none"}"#,
         ]
     );
-    let wrong = Op::key(Act::Get, "b", "other").revision(1);
+    let wrong = Op::key(OpKind::Get, "b", "other").revision(1);
     assert!(matches!(app.refused(wrong), KvError::OtherKey { .. }));
-    app.done(Op::key(Act::Delete, "b", "k"));
+    app.done(Op::key(OpKind::Delete, "b", "k"));
     assert_eq!(app.refused(get(None)), KvError::KeyNotFound);
-    let Got::Entry(entry) = app.done(get(Some(2))) else { panic!("no entry") };
+    let KvResult::Entry(entry) = app.done(get(Some(2))) else { panic!("no entry") };
     assert_eq!((&*entry.text(), entry.operation), ("two", Operation::Put));
 
     let mut cluster = Cluster::of(1);
@@ -126,10 +126,10 @@ fn reads_go_to_the_leader_or_directly() {
     app.done(add(Bucket { direct: true, ..Bucket::default() }));
     app.put_value("k", "one");
     app.sent();
-    let Got::Entry(entry) = app.done(get(None)) else { panic!("no entry") };
+    let KvResult::Entry(entry) = app.done(get(None)) else { panic!("no entry") };
     assert_eq!((&*entry.text(), entry.revision), ("one", 1));
     app.done(get(Some(1)));
-    assert_eq!(app.refused(Op::key(Act::Get, "b", "none")), KvError::KeyNotFound);
+    assert_eq!(app.refused(Op::key(OpKind::Get, "b", "none")), KvError::KeyNotFound);
     assert_eq!(
         app.sent(),
         [
@@ -148,13 +148,13 @@ fn a_watch_is_an_ordered_consumer_and_has_an_end_of_its_beginning() {
     app.put_value("db.host", "b");
     app.put_value("mail", "c");
     app.sent();
-    let watch = app.begin(Op { keys: vec!["db.*".to_owned()], ..Op::new(Act::Watch, "b") });
+    let watch = app.begin(Op { keys: vec!["db.*".to_owned()], ..Op::new(OpKind::Watch, "b") });
     app.wait(Span::secs(1));
     let sent = app.sent();
     assert_eq!(body(&sent[0], CREATE), watcher("last_per_subject", "$KV.b.db.*", false));
     assert_eq!(sent[1..], ["SUB _INBOX.<nuid>", "PUB $JS.API.CONSUMER.INFO.KV_b.<name>"]);
     app.put_value("db.host", "d");
-    app.done(Op::key(Act::Delete, "b", "db.host"));
+    app.done(Op::key(OpKind::Delete, "b", "db.host"));
     app.wait(Span::secs(1));
     let record = app.record(watch);
     assert!(record.caught_up);
@@ -175,8 +175,8 @@ fn a_watch_brings_what_was_asked_for() {
     app.put_value("a", "1");
     app.put_value("a", "2");
     app.put_value("b", "3");
-    app.done(Op::key(Act::Delete, "b", "b"));
-    let watch = || Op::new(Act::Watch, "b");
+    app.done(Op::key(OpKind::Delete, "b", "b"));
+    let watch = || Op::new(OpKind::Watch, "b");
     let keys = vec!["a".to_owned(), "c.*".to_owned()];
     let ops = [
         (watch(), vec![2, 4, 5], "last_per_subject"),
@@ -228,9 +228,9 @@ fn history_and_keys_read_to_the_end() {
     app.put_value("k", "one");
     app.put_value("other", "x");
     app.put_value("k", "two");
-    app.done(Op::key(Act::Delete, "b", "k"));
+    app.done(Op::key(OpKind::Delete, "b", "k"));
     app.sent();
-    let Got::Entries(entries) = app.done(Op::key(Act::History, "b", "k")) else {
+    let KvResult::Entries(entries) = app.done(Op::key(OpKind::History, "b", "k")) else {
         panic!("no entries")
     };
     let told: Vec<(u64, String, Operation)> =
@@ -242,14 +242,14 @@ fn history_and_keys_read_to_the_end() {
     assert_eq!(body(&sent[0], CREATE), watcher("all", "$KV.b.k", false));
     let info = "PUB $JS.API.CONSUMER.INFO.KV_b.<name>";
     assert_eq!(sent[1..], ["SUB _INBOX.<nuid>", info, "UNSUB"]);
-    let nothing = Op::key(Act::History, "b", "none");
+    let nothing = Op::key(OpKind::History, "b", "none");
     assert_eq!(app.refused(nothing), KvError::NoKeys);
     app.sent();
-    assert_eq!(app.done(Op::new(Act::Keys, "b")), Got::Keys(vec!["other".to_owned()]));
+    assert_eq!(app.done(Op::new(OpKind::Keys, "b")), KvResult::Keys(vec!["other".to_owned()]));
     let sent = app.sent();
     assert_eq!(body(&sent[0], CREATE), watcher("last_per_subject", "$KV.b.>", true));
     assert_eq!(sent[1..], ["SUB _INBOX.<nuid>", info, info, "UNSUB"]);
-    let none = Op { keys: vec!["zzz".to_owned()], ..Op::new(Act::Keys, "b") };
+    let none = Op { keys: vec!["zzz".to_owned()], ..Op::new(OpKind::Keys, "b") };
     assert_eq!(app.refused(none), KvError::NoKeys);
 }
 
@@ -259,11 +259,11 @@ fn deleted_keys_are_cleaned_up_one_by_one() {
     let mut app = cluster.client("app");
     for key in ["a", "b"] {
         app.put_value(key, "v");
-        app.done(Op::key(Act::Delete, "b", key));
+        app.done(Op::key(OpKind::Delete, "b", key));
     }
     app.put_value("c", "v");
     app.sent();
-    assert_eq!(app.done(Op::new(Act::PurgeDeletes, "b")), Got::Purged(2));
+    assert_eq!(app.done(Op::new(OpKind::PurgeDeletes, "b")), KvResult::Purged(2));
     let sent = app.sent();
     assert_eq!(body(&sent[0], CREATE), watcher("last_per_subject", "$KV.b.>", false));
     let purge = "PUB $JS.API.STREAM.PURGE.KV_b";
@@ -274,7 +274,7 @@ fn deleted_keys_are_cleaned_up_one_by_one() {
             format!(r#"{purge} {{"filter":"$KV.b.b","keep":1}}"#)
         ]
     );
-    app.done(Op { older_than: Some(Span::ZERO), ..Op::new(Act::PurgeDeletes, "b") });
+    app.done(Op { older_than: Some(Span::ZERO), ..Op::new(OpKind::PurgeDeletes, "b") });
     assert_eq!(
         app.sent()[4..],
         [
@@ -282,7 +282,9 @@ fn deleted_keys_are_cleaned_up_one_by_one() {
             format!(r#"{purge} {{"filter":"$KV.b.b"}}"#)
         ]
     );
-    let Got::Bucket(info) = app.done(Op::new(Act::Status, "b")) else { panic!("no bucket") };
+    let KvResult::Bucket(info) = app.done(Op::new(OpKind::Status, "b")) else {
+        panic!("no bucket")
+    };
     assert_eq!(info.state.messages, 1);
     assert_eq!(app.sent(), ["PUB $JS.API.STREAM.INFO.KV_b"]);
 }
@@ -291,17 +293,17 @@ fn deleted_keys_are_cleaned_up_one_by_one() {
 fn a_bucket_is_bound_once_and_is_there_or_not() {
     let mut cluster = Cluster::of(1);
     let mut app = cluster.client("app");
-    let get = || Op::key(Act::Get, "b", "k");
+    let get = || Op::key(OpKind::Get, "b", "k");
     assert_eq!(app.refused(get()), KvError::BucketNotFound);
     assert_eq!(app.sent(), ["PUB $JS.API.STREAM.INFO.KV_b"]);
-    app.done(Op::new(Act::Add, "b"));
-    app.done(Op::new(Act::Remove, "b"));
+    app.done(Op::new(OpKind::Add, "b"));
+    app.done(Op::new(OpKind::Remove, "b"));
     assert_eq!(app.sent()[1..], ["PUB $JS.API.STREAM.DELETE.KV_b"]);
-    let why = app.refused(Op::new(Act::Remove, "b"));
+    let why = app.refused(Op::new(OpKind::Remove, "b"));
     assert!(matches!(why, KvError::Api(error) if error.err_code == 10059));
     for (wrong, text) in [
-        (Op::key(Act::Put, "b", "a b"), "invalid key"),
-        (Op::key(Act::Get, "b.c", "k"), "invalid bucket name"),
+        (Op::key(OpKind::Put, "b", "a b"), "invalid key"),
+        (Op::key(OpKind::Get, "b.c", "k"), "invalid bucket name"),
     ] {
         app.sent();
         let outcome = app.call(Call::Kv(Box::new(wrong)));
@@ -341,13 +343,13 @@ fn gos_client_looks_first_and_reads_directly() {
     ] {
         assert_eq!(made[field], value, "{field}");
     }
-    app.done(go(Op::key(Act::Put, "b", "k").value("one")));
+    app.done(go(Op::key(OpKind::Put, "b", "k").value("one")));
     assert_eq!(app.sent(), [INFO, "PUB $KV.b.k one"]);
-    app.done(go(Op::key(Act::Get, "b", "k")));
+    app.done(go(Op::key(OpKind::Get, "b", "k")));
     assert_eq!(app.sent(), [INFO, "PUB $JS.API.DIRECT.GET.KV_b.$KV.b.k"]);
-    app.done(go(Op::key(Act::Delete, "b", "k")));
+    app.done(go(Op::key(OpKind::Delete, "b", "k")));
     app.sent();
-    app.done(go(Op { ttl: Some(Span::secs(90)), ..Op::key(Act::Create, "b", "k") }));
+    app.done(go(Op { ttl: Some(Span::secs(90)), ..Op::key(OpKind::Create, "b", "k") }));
     let put = |last| format!("PUB $KV.b.k {EXPECTED}: {last} Nats-TTL: 1m30s");
     let get = "PUB $JS.API.DIRECT.GET.KV_b.$KV.b.k";
     assert_eq!(app.sent(), [INFO, &put(0), get, &put(2)]);
@@ -360,7 +362,7 @@ fn gos_client_names_its_consumers_and_deletes_them() {
     app.put_value("k", "one");
     app.put_value("k", "two");
     app.sent();
-    let Got::Entries(entries) = app.done(go(Op::key(Act::History, "b", "k"))) else {
+    let KvResult::Entries(entries) = app.done(go(Op::key(OpKind::History, "b", "k"))) else {
         panic!("no entries")
     };
     assert_eq!(entries.len(), 2);
@@ -372,17 +374,17 @@ fn gos_client_names_its_consumers_and_deletes_them() {
     assert_eq!(consumer["deliver_policy"], "all");
     assert_eq!(sent[3..], ["UNSUB", "PUB $JS.API.CONSUMER.DELETE.KV_b.<name>"]);
     let keys = vec!["a".to_owned(), "k".to_owned()];
-    app.begin(go(Op { keys, updates: true, ..Op::new(Act::Watch, "b") }));
+    app.begin(go(Op { keys, updates: true, ..Op::new(OpKind::Watch, "b") }));
     app.wait(Span::secs(1));
     let sent = app.sent();
     let consumer = body(&sent[2], "$JS.API.CONSUMER.CREATE.KV_b.<name>")["config"].clone();
     assert_eq!(consumer["filter_subjects"], json!(["$KV.b.a", "$KV.b.k"]));
     assert_eq!(consumer["deliver_policy"], "new");
-    let empty = go(Op::new(Act::Keys, "b"));
-    let Got::Keys(keys) = app.done(Op { keys: vec!["x.*".to_owned()], ..empty }) else {
+    let empty = go(Op::new(OpKind::Keys, "b"));
+    let KvResult::Keys(keys) = app.done(Op { keys: vec!["x.*".to_owned()], ..empty }) else {
         panic!("no keys")
     };
     assert!(keys.is_empty());
-    let missing = app.refused(go(Op::key(Act::History, "b", "none")));
+    let missing = app.refused(go(Op::key(OpKind::History, "b", "none")));
     assert_eq!(missing, KvError::KeyNotFound);
 }

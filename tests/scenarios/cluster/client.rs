@@ -31,7 +31,7 @@ pub(crate) trait Operation {
 }
 
 impl Operation for kv::Op {
-    type Done = kv::Got;
+    type Done = kv::KvResult;
     type Refused = kv::KvError;
 
     fn call(self) -> Call {
@@ -44,7 +44,7 @@ impl Operation for kv::Op {
 }
 
 impl Operation for object::Op {
-    type Done = object::Done;
+    type Done = object::ObjectResult;
     type Refused = object::ObjectError;
 
     fn call(self) -> Call {

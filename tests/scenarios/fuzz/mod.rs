@@ -14,7 +14,7 @@ use windtunnel::console::{Session, State};
 use windtunnel::jetstream::backup::Backup;
 use windtunnel::kernel::Span;
 use windtunnel::lesson::link::Link;
-use windtunnel::lesson::{Lesson, Part, Rehearsal, Step, advice};
+use windtunnel::lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
 use windtunnel::nats::codec::{ClientParser, ServerParser};
 use windtunnel::samples::Language;
 use windtunnel::view::Player;
@@ -114,19 +114,19 @@ fn lesson() {
         let text = String::from_utf8_lossy(input);
         let Ok(lesson) = Lesson::parse("fuzz.md", &text) else { return false };
         let _ = advice::written(&lesson);
-        let Ok(mut rehearsal) = Rehearsal::new(&Arc::new(lesson)) else { return false };
-        let begins = rehearsal.history().cursor().clone();
-        while rehearsal.history().cursor().position() < begins.position() + FAR
-            && rehearsal.go_on(&mut |_| {})
+        let Ok(mut autoplay) = Autoplay::new(&Arc::new(lesson)) else { return false };
+        let begins = autoplay.history().cursor().clone();
+        while autoplay.history().cursor().position() < begins.position() + FAR
+            && autoplay.go_on(&mut |_| {})
         {}
-        let world = rehearsal.history().cursor();
+        let world = autoplay.history().cursor();
         look(world);
-        let _ = advice::shown(rehearsal.play());
+        let _ = advice::shown(autoplay.play());
         assert!(
-            !rehearsal.play().log().is_empty()
-                && rehearsal.play().log()[0].step == Step::Entered(0)
+            !autoplay.play().log().is_empty()
+                && autoplay.play().log()[0].event == LessonEvent::Entered(0)
         );
-        let items = rehearsal.play().lesson().beats.iter().flat_map(|beat| &beat.items);
+        let items = autoplay.play().lesson().steps.iter().flat_map(|step| &step.items);
         for item in items {
             if let Part::Code(all) = &item.part {
                 for one in all {

@@ -57,7 +57,7 @@ fn said(learner: &mut Learner) -> (String, String) {
 fn each_makes_its_point_within_twelve_presses() {
     for (name, point) in POINTS {
         let lesson = read(name);
-        let last = lesson.beats.last().unwrap();
+        let last = lesson.steps.last().unwrap();
         let checks =
             last.items.iter().any(|item| matches!(item.part, Part::Check(_) | Part::Until(_)));
         assert!(checks, "{name}: a condition must hold at the end");
@@ -80,10 +80,10 @@ fn each_makes_its_point_within_twelve_presses() {
 fn one_can_go_back_and_jump_to_any_step() {
     for (name, _) in POINTS {
         let lesson = read(name);
-        let end = lesson.beats.len() - 1;
+        let end = lesson.steps.len() - 1;
         let mut learner = Learner::new(&lesson);
         learner.lesson(LessonCommand::GoTo(end));
-        assert_eq!((learner.panel().beat, learner.panel().next), (end, NextStep::End), "{name}");
+        assert_eq!((learner.panel().step, learner.panel().next), (end, NextStep::End), "{name}");
         let told = said(&mut learner);
         for _ in 0..3 {
             learner.command(PlayerCommand::HopBack);
@@ -91,7 +91,7 @@ fn one_can_go_back_and_jump_to_any_step() {
         for _ in 0..PRESSES {
             learner.command(PlayerCommand::NextPart);
         }
-        assert_eq!((learner.panel().beat, said(&mut learner)), (end, told), "{name}");
+        assert_eq!((learner.panel().step, said(&mut learner)), (end, told), "{name}");
     }
 }
 
@@ -107,7 +107,7 @@ fn two_keys_lead_back_and_forth_by_whole_steps() {
             learner.command(PlayerCommand::NextPart);
             steps.push(shown(&mut learner));
         }
-        assert_eq!(steps.len(), lesson.beats.len(), "{name}: a press a step");
+        assert_eq!(steps.len(), lesson.steps.len(), "{name}: a press a step");
         for (n, step) in steps.iter().enumerate().rev().skip(1) {
             learner.command(PlayerCommand::PreviousPart);
             assert_eq!(shown(&mut learner), *step, "{name}, back to step {}", n + 1);
@@ -178,7 +178,7 @@ fn the_stage_shows_what_they_are_about() {
 fn a_question_from_the_audience_gets_its_whole_answer() {
     for (name, _) in POINTS {
         let lesson = read(name);
-        for step in 0..lesson.beats.len() {
+        for step in 0..lesson.steps.len() {
             let mut learner = Learner::new(&lesson);
             (0..step).for_each(|_| learner.command(PlayerCommand::NextPart));
             let world = learner.player.world();

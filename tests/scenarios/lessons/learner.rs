@@ -99,7 +99,7 @@ impl Learner {
             _ => None,
         });
         let item = open.unwrap_or_else(|| panic!("no open question after {:#?}", self.did));
-        let Part::Ask(ask) = &lesson.beats[panel.beat].items[item].part else {
+        let Part::Ask(ask) = &lesson.steps[panel.step].items[item].part else {
             panic!("no question")
         };
         self.lesson(LessonCommand::Choose(item, Some(ask.expected)));
@@ -113,7 +113,7 @@ impl Learner {
             Some(Verdict::Wrong),
             "{}, {:?}: the right answer is marked wrong after {:#?}",
             lesson.file,
-            after.beats[after.beat].title,
+            after.steps[after.step].title,
             self.did
         );
     }

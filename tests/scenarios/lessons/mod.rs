@@ -12,9 +12,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use windtunnel::kernel::Rng;
-use windtunnel::lesson::check::{self, Played};
+use windtunnel::lesson::check::{self, CheckedLesson};
 use windtunnel::lesson::condition::{ATTRIBUTES, Condition, EVENTS};
-use windtunnel::lesson::{Lesson, Part, Step};
+use windtunnel::lesson::{Lesson, LessonEvent, Part};
 use windtunnel::samples::{self, Language};
 use windtunnel::view::{LONGEST_WAIT_MS, pacing};
 
@@ -45,12 +45,12 @@ fn read(name: &str, text: &str) -> Arc<Lesson> {
     Arc::new(Lesson::parse(name, text).unwrap_or_else(|why| panic!("{why}")))
 }
 
-fn play(lesson: &Arc<Lesson>) -> Played {
+fn play(lesson: &Arc<Lesson>) -> CheckedLesson {
     check::play(lesson).unwrap_or_else(|why| panic!("{}: {why}", lesson.file))
 }
 
 fn parts(lesson: &Lesson) -> impl Iterator<Item = &Part> {
-    lesson.beats.iter().flat_map(|beat| &beat.items).map(|item| &item.part)
+    lesson.steps.iter().flat_map(|step| &step.items).map(|item| &item.part)
 }
 
 #[test]
@@ -139,11 +139,11 @@ fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
                 let mut learner = Learner::new(&lesson);
                 assert!(ways::go_to(&mut learner, number), "{name}: it has no task {number}");
                 let before = learner.panel();
-                let (beat, item) = (before.beat, ways::open(&before));
+                let (step, item) = (before.step, ways::open(&before));
                 learner.did = vec![format!("{name}, task {number}")];
                 let steps = task.extra.iter().filter(|_| is_right).chain(way);
                 steps.for_each(|step| ways::perform(&mut learner, step));
-                let done = ways::is_done(&mut learner, item, beat);
+                let done = ways::is_done(&mut learner, item, step);
                 if done != is_right {
                     let printed = learner.player.printed().last().map(|(_, output)| output.clone());
                     wrong.push(format!(
@@ -178,7 +178,7 @@ fn nobody_waits_long_and_the_minutes_are_true() {
 #[test]
 fn going_back_to_any_moment_of_a_lesson_finds_the_same_world() {
     for (name, text) in lessons() {
-        let Played { play, mut history, digests, .. } = play(&read(&name, &text));
+        let CheckedLesson { play, mut history, digests, .. } = play(&read(&name, &text));
         let marks: Vec<_> = play.log().iter().zip(&digests).collect();
         // Backwards, then in jumps.
         let leaps = (0..marks.len()).map(|n| n * 7 % marks.len());
@@ -364,13 +364,13 @@ fn every_command_that_is_shown_is_understood_here() {
     let mut titles: Vec<&str> = Vec::new();
     for (name, text) in lessons().into_iter().chain([others]) {
         let lesson = read(&name, &text);
-        let (mut beat, mut shown, mut before) = (0, 0, None);
+        let (mut step, mut shown, mut before) = (0, 0, None);
         let played = check::play_with(&lesson, |world, mark| {
-            if let Step::Entered(entered) = mark.step {
-                (beat, before) = (entered, Some(world.clone()));
+            if let LessonEvent::Entered(entered) = mark.event {
+                (step, before) = (entered, Some(world.clone()));
             }
-            let Step::Passed(item) = mark.step else { return };
-            let shows = match &lesson.beats[beat].items[item].part {
+            let LessonEvent::Passed(item) = mark.event else { return };
+            let shows = match &lesson.steps[step].items[item].part {
                 Part::Code(all) => all.as_slice(),
                 _ => &[],
             };

@@ -1,6 +1,6 @@
 //! The code of the last call is that of the command that was typed last, or none at all.
 
-use windtunnel::lesson::{Step, check};
+use windtunnel::lesson::{LessonEvent, check};
 use windtunnel::samples::{self, Language};
 
 use super::read;
@@ -93,7 +93,7 @@ fn the_last_command_is_shown() {
     let mut shown = Vec::new();
     let played = check::play_with(&lesson, |world, mark| {
         // A command and the end of it.
-        if let Step::Passed(item) = mark.step
+        if let LessonEvent::Passed(item) = mark.event
             && item % 2 == 1
         {
             let code = samples::latest(world).map(|code| code.text_within(Language::Cli, 200));

@@ -74,9 +74,9 @@ pub(crate) fn open(panel: &LessonView) -> usize {
 }
 
 /// Returns whether a task that was open is done.
-pub(crate) fn is_done(learner: &mut Learner, item: usize, beat: usize) -> bool {
+pub(crate) fn is_done(learner: &mut Learner, item: usize, step: usize) -> bool {
     let panel = learner.panel();
-    panel.beat > beat
+    panel.step > step
         || panel.items.iter().any(|now| match now {
             LessonItem::Goal(goal) => goal.item == item && goal.reached,
             _ => false,

@@ -1,6 +1,6 @@
 //! Object stores with failures: interrupted uploads, lost chunks, two writers, a full store.
 
-use windtunnel::client::object::{Act, BucketConfig, Content, Done, ObjectError, Op};
+use windtunnel::client::object::{BucketConfig, Content, ObjectError, ObjectResult, Op, OpKind};
 use windtunnel::client::{Call, Dialect, OpId, Outcome};
 use windtunnel::kernel::Span;
 
@@ -20,7 +20,7 @@ fn begin_upload(app: &mut App<'_>) -> OpId {
 
 /// Checks that a get of the object does not end.
 fn waits_for_ever(app: &mut App<'_>) {
-    let get = app.begin(Op::object(Act::Get, "b", "x"));
+    let get = app.begin(Op::object(OpKind::Get, "b", "x"));
     app.wait(Span::secs(60));
     assert!(app.outcome(get).is_none());
 }
@@ -40,13 +40,13 @@ fn a_client_that_dies_leaves_chunks_that_nobody_ever_removes() {
     assert!((3..8).contains(&left), "{left}");
     app.restart();
     app.wait(Span::secs(1));
-    assert_eq!(app.refused(Op::object(Act::Get, "b", "x")), ObjectError::NotFound);
+    assert_eq!(app.refused(Op::object(OpKind::Get, "b", "x")), ObjectError::NotFound);
     // The next upload ignores these chunks: when it is put, when it is replaced, and when it is deleted.
     app.put_object("x", "hello");
     assert_eq!(app.chunks().len(), left + 1);
     app.put_object("x", "again");
     assert_eq!(app.chunks().len(), left + 1);
-    app.done(Op::object(Act::Delete, "b", "x"));
+    app.done(Op::object(OpKind::Delete, "b", "x"));
     assert_eq!(app.chunks().len(), left);
 }
 
@@ -94,7 +94,9 @@ fn a_full_store_refuses_a_chunk_and_keeps_the_old_object() {
     // nats.go has sent the meta message by then: the object is listed, but its chunks are gone.
     let go = Op { dialect: Dialect::Go, ..Op::put("b", "x", LARGE) };
     assert!(matches!(app.refused(go), ObjectError::Api(error) if error.err_code == 10077));
-    let Done::Info(info, _) = app.done(Op::object(Act::Info, "b", "x")) else { panic!("no meta") };
+    let ObjectResult::Info(info, _) = app.done(Op::object(OpKind::Info, "b", "x")) else {
+        panic!("no meta")
+    };
     assert_eq!(info.size, 1_000_000);
     // The old chunk now belongs to no object, and a get waits for ever.
     assert_eq!(app.chunks().len(), 1);
@@ -108,7 +110,7 @@ fn a_missing_or_changed_chunk_is_found_by_the_digest() {
     app.done(Op::put("b", "x", LARGE));
     let second = app.chunks()[1];
     delete_message(&mut app, second);
-    let why = app.refused(Op::object(Act::Get, "b", "x"));
+    let why = app.refused(Op::object(OpKind::Get, "b", "x"));
     let ObjectError::DigestMismatch { expected, found } = &why else { panic!("{why:?}") };
     assert_eq!(*expected, LARGE.digest());
     assert_ne!(expected, found);

@@ -6,7 +6,9 @@ mod requests;
 use std::sync::Arc;
 
 use windtunnel::client::Dialect;
-use windtunnel::client::object::{Act, BucketConfig, Content, Done, Got, ObjectInfo, Op};
+use windtunnel::client::object::{
+    BucketConfig, Content, Download, ObjectInfo, ObjectResult, Op, OpKind,
+};
 use windtunnel::jetstream::store::StoredMessage;
 
 use crate::cluster::{App, Cluster};
@@ -15,28 +17,28 @@ use crate::cluster::{App, Cluster};
 fn with_store(dialect: Dialect) -> Cluster {
     let mut cluster = Cluster::of(1);
     let mut app = cluster.client("app");
-    app.done(Op { dialect, ..Op::new(Act::Add, "b") });
+    app.done(Op { dialect, ..Op::new(OpKind::Add, "b") });
     app.sent();
     cluster
 }
 
 /// Returns the operation that creates the store `b`.
 fn add(config: BucketConfig) -> Op {
-    Op { config: Some(config.into()), ..Op::new(Act::Add, "b") }
+    Op { config: Some(config.into()), ..Op::new(OpKind::Add, "b") }
 }
 
 impl App<'_> {
     /// Puts a text into the store `b`, like nats-py.
     fn put_object(&mut self, name: &str, text: &str) -> ObjectInfo {
         match self.done(Op::put("b", name, Content::Text(text.into()))) {
-            Done::Stored(info) => *info,
+            ObjectResult::Stored(info) => *info,
             other => panic!("{other:?}"),
         }
     }
 
-    fn get_object(&mut self, name: &str) -> Got {
-        match self.done(Op::object(Act::Get, "b", name)) {
-            Done::Got(got) => *got,
+    fn get_object(&mut self, name: &str) -> Download {
+        match self.done(Op::object(OpKind::Get, "b", name)) {
+            ObjectResult::Downloaded(got) => *got,
             other => panic!("{other:?}"),
         }
     }

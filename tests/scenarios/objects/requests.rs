@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 use windtunnel::client::object::{
-    Act, BucketConfig, Content, Done, Link, ObjectError, ObjectMeta, Op,
+    BucketConfig, Content, Link, ObjectError, ObjectMeta, ObjectResult, Op, OpKind,
 };
 use windtunnel::client::{Call, Dialect, Outcome};
 use windtunnel::kernel::Span;
@@ -38,7 +38,7 @@ fn reader(deliver_policy: &str, filter: &str) -> Value {
 fn a_bucket_is_made_and_looked_up_with_one_request_each() {
     let mut cluster = Cluster::of(1);
     let mut app = cluster.client("app");
-    app.done(Op::new(Act::Add, "assets"));
+    app.done(Op::new(OpKind::Add, "assets"));
     assert_eq!(
         app.sent(),
         [concat!(
@@ -50,12 +50,12 @@ fn a_bucket_is_made_and_looked_up_with_one_request_each() {
             r#""allow_direct":true,"max_age":0}"#
         )]
     );
-    app.done(Op::new(Act::Status, "assets"));
+    app.done(Op::new(OpKind::Status, "assets"));
     assert_eq!(app.sent(), ["PUB $JS.API.STREAM.INFO.OBJ_assets"]);
-    app.done(Op::new(Act::Remove, "assets"));
+    app.done(Op::new(OpKind::Remove, "assets"));
     assert_eq!(app.sent(), ["PUB $JS.API.STREAM.DELETE.OBJ_assets"]);
-    assert_eq!(app.refused(Op::new(Act::Status, "assets")), ObjectError::BucketNotFound);
-    assert_eq!(app.refused(Op::object(Act::Get, "no", "x")), ObjectError::BucketNotFound);
+    assert_eq!(app.refused(Op::new(OpKind::Status, "assets")), ObjectError::BucketNotFound);
+    assert_eq!(app.refused(Op::object(OpKind::Get, "no", "x")), ObjectError::BucketNotFound);
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn nats_py_puts_chunk_by_chunk_and_then_the_meta() {
     };
     let content = Content::Generated { size: 300 * 1024, seed: 1 };
     let op = Op { meta: Some(meta.into()), ..Op::put("b", "logo.png", content.clone()) };
-    let Done::Stored(info) = app.done(op) else { panic!("nothing is stored") };
+    let ObjectResult::Stored(info) = app.done(op) else { panic!("nothing is stored") };
     let digest = content.digest();
     assert_eq!((info.size, info.chunks, info.digest.as_deref()), (307_200, 3, Some(&*digest)));
     let meta = format!(
@@ -177,7 +177,7 @@ fn an_object_is_got_through_an_ordered_consumer() {
     assert_eq!(body(&sent[2], CREATE), reader("all", "$O.b.C.<nuid>"));
     assert_eq!(sent[3..], ["SUB _INBOX.<nuid>", "UNSUB"]);
 
-    let go = Op { dialect: Dialect::Go, ..Op::object(Act::Get, "b", "logo.png") };
+    let go = Op { dialect: Dialect::Go, ..Op::object(OpKind::Get, "b", "logo.png") };
     app.done(go);
     let sent = app.sent();
     assert_eq!(sent[1], format!("PUB $JS.API.DIRECT.GET.OBJ_b.{LOGO}"));
@@ -191,37 +191,37 @@ fn an_object_is_got_through_an_ordered_consumer() {
     app.sent();
     assert!(app.get_object("logo.png").chunks.is_empty());
     assert_eq!(app.sent(), [msg_get(LOGO)]);
-    assert_eq!(app.refused(Op::object(Act::Get, "b", "none")), ObjectError::NotFound);
+    assert_eq!(app.refused(Op::object(OpKind::Get, "b", "none")), ObjectError::NotFound);
 }
 
 #[test]
 fn lists_and_watches_read_the_metas() {
     let mut cluster = with_store(Dialect::Python);
     let mut app = cluster.client("app");
-    assert_eq!(app.refused(Op::new(Act::List, "b")), ObjectError::NoObjects);
+    assert_eq!(app.refused(Op::new(OpKind::List, "b")), ObjectError::NoObjects);
     app.put_object("a", "1");
     app.put_object("b", "2");
     app.put_object("a", "3");
-    app.done(Op::object(Act::Delete, "b", "b"));
+    app.done(Op::object(OpKind::Delete, "b", "b"));
     app.sent();
     let names = |app: &mut App<'_>, op: Op| -> Vec<(String, bool)> {
-        let Done::List(found) = app.done(op) else { panic!("no list") };
+        let ObjectResult::List(found) = app.done(op) else { panic!("no list") };
         found.into_iter().map(|(info, _)| (info.name, info.deleted)).collect()
     };
     // In the order of the stream, deleted ones included.
     let both = [("a".to_owned(), false), ("b".to_owned(), true)];
-    assert_eq!(names(&mut app, Op::new(Act::List, "b")), both);
+    assert_eq!(names(&mut app, Op::new(OpKind::List, "b")), both);
     let sent = app.sent();
     assert_eq!(sent[..2], [msg_get("$O.b.M.>"), format!(r#"{NAMES}"$O.b.M.>"}}"#)]);
     assert_eq!(body(&sent[2], CREATE), reader("last_per_subject", "$O.b.M.>"));
     assert_eq!(sent[3..], ["SUB _INBOX.<nuid>", "UNSUB"]);
-    let live = Op { ignore_deletes: true, ..Op::new(Act::List, "b") };
+    let live = Op { ignore_deletes: true, ..Op::new(OpKind::List, "b") };
     assert_eq!(names(&mut app, live.clone()), both[..1]);
     // nats.go cannot read the message with which nats-py deletes, and then waits for ever.
     assert_eq!(app.refused(Op { dialect: Dialect::Go, ..live }), ObjectError::Unreadable);
     app.sent();
 
-    let watch = app.begin(Op::new(Act::Watch, "b"));
+    let watch = app.begin(Op::new(OpKind::Watch, "b"));
     app.wait(Span::secs(1));
     let sent = app.sent();
     assert_eq!(sent[..2], [msg_get("$O.b.M.>"), format!(r#"{NAMES}"$O.b.M.>"}}"#)]);
@@ -242,7 +242,7 @@ fn a_delete_leaves_a_marker_and_no_chunks() {
     let mut app = cluster.client("app");
     app.put_object("logo.png", "hello");
     app.sent();
-    app.done(Op::object(Act::Delete, "b", "logo.png"));
+    app.done(Op::object(OpKind::Delete, "b", "logo.png"));
     let sent = app.sent();
     assert_eq!(sent.len(), 3);
     assert_eq!(sent[0], msg_get(LOGO));
@@ -254,9 +254,9 @@ fn a_delete_leaves_a_marker_and_no_chunks() {
     );
     assert_eq!(sent[2], PURGE);
     assert_eq!(app.stored().len(), 1);
-    assert_eq!(app.refused(Op::object(Act::Delete, "b", "logo.png")), ObjectError::NotFound);
-    let info = Op { show_deleted: true, ..Op::object(Act::Info, "b", "logo.png") };
-    assert!(matches!(app.done(info), Done::Info(info, _) if info.deleted));
+    assert_eq!(app.refused(Op::object(OpKind::Delete, "b", "logo.png")), ObjectError::NotFound);
+    let info = Op { show_deleted: true, ..Op::object(OpKind::Info, "b", "logo.png") };
+    assert!(matches!(app.done(info), ObjectResult::Info(info, _) if info.deleted));
     // A deleted name is like a new one: nothing is purged.
     app.sent();
     app.put_object("logo.png", "again");
@@ -271,7 +271,7 @@ fn a_delete_that_a_full_bucket_refuses_costs_the_chunks_in_nats_py() {
         let config = BucketConfig { max_bytes: Some(1200), ..BucketConfig::default() };
         app.done(Op { dialect, ..add(config) });
         app.put_object("logo.png", &"x".repeat(700));
-        let delete = Op { dialect, ..Op::object(Act::Delete, "b", "logo.png") };
+        let delete = Op { dialect, ..Op::object(OpKind::Delete, "b", "logo.png") };
         let ObjectError::Refused(why) = app.refused(delete) else { panic!("another error") };
         assert_eq!(why.err_code, 10077);
         assert_eq!(app.chunks().len(), left, "{dialect:?}");
@@ -285,7 +285,7 @@ fn what_is_said_about_an_object_can_change_and_in_go_its_name() {
     app.put_object("logo.png", "hello");
     app.sent();
     let meta = ObjectMeta { description: Some("new".to_owned()), ..ObjectMeta::default() };
-    let update = Op { meta: Some(meta.into()), ..Op::object(Act::Update, "b", "logo.png") };
+    let update = Op { meta: Some(meta.into()), ..Op::object(OpKind::Update, "b", "logo.png") };
     app.done(update.clone());
     let sent = app.sent();
     assert_eq!((sent.len(), &sent[0]), (2, &msg_get(LOGO)));
@@ -310,7 +310,7 @@ fn what_is_said_about_an_object_can_change_and_in_go_its_name() {
 fn links_lead_to_objects_and_buckets() {
     let mut cluster = with_store(Dialect::Python);
     let mut app = cluster.client("app");
-    app.done(Op::new(Act::Add, "other"));
+    app.done(Op::new(OpKind::Add, "other"));
     app.put_object("logo.png", "hello");
     app.sent();
     let to =
@@ -319,7 +319,7 @@ fn links_lead_to_objects_and_buckets() {
         link,
         dialect: Dialect::Go,
         bound: true,
-        ..Op::object(Act::Link, "b", name)
+        ..Op::object(OpKind::Link, "b", name)
     };
     app.done(link("alias", to("b", "logo.png")));
     let sent = app.sent();
@@ -337,12 +337,12 @@ fn links_lead_to_objects_and_buckets() {
     let sent = app.sent();
     assert_eq!(sent[..3], [msg_get("$O.b.M.YWxpYXM="), STREAM_INFO.to_owned(), msg_get(LOGO)]);
     app.done(link("all", to("other", "")));
-    assert_eq!(app.refused(Op::object(Act::Get, "b", "all")), ObjectError::LinkToBucket);
+    assert_eq!(app.refused(Op::object(OpKind::Get, "b", "all")), ObjectError::LinkToBucket);
     assert_eq!(app.refused(link("x", to("b", "alias"))), ObjectError::LinkToLink);
     assert_eq!(app.refused(link("logo.png", to("other", ""))), ObjectError::AlreadyExists);
-    app.done(Op { dialect: Dialect::Go, ..Op::object(Act::Delete, "b", "logo.png") });
+    app.done(Op { dialect: Dialect::Go, ..Op::object(OpKind::Delete, "b", "logo.png") });
     assert_eq!(app.refused(link("x", to("b", "logo.png"))), ObjectError::LinkToDeleted);
-    assert_eq!(app.refused(Op::object(Act::Get, "b", "alias")), ObjectError::NotFound);
+    assert_eq!(app.refused(Op::object(OpKind::Get, "b", "alias")), ObjectError::NotFound);
 }
 
 #[test]
@@ -351,7 +351,9 @@ fn a_sealed_bucket_can_be_read_only() {
     let mut app = cluster.client("app");
     app.put_object("logo.png", "hello");
     app.sent();
-    let Done::Bucket(info) = app.done(Op::new(Act::Seal, "b")) else { panic!("no bucket") };
+    let ObjectResult::Bucket(info) = app.done(Op::new(OpKind::Seal, "b")) else {
+        panic!("no bucket")
+    };
     assert!(info.config.sealed && info.config.deny_purge);
     let sent = app.sent();
     assert_eq!(sent[0], STREAM_INFO);
@@ -361,7 +363,7 @@ fn a_sealed_bucket_can_be_read_only() {
         _ => false,
     };
     assert!(sealed(app.refused(Op::put("b", "x", Content::Text("y".into())))));
-    assert!(sealed(app.refused(Op::object(Act::Delete, "b", "logo.png"))));
+    assert!(sealed(app.refused(Op::object(OpKind::Delete, "b", "logo.png"))));
     assert_eq!(app.get_object("logo.png").chunks.concat(), b"hello");
 }
 

@@ -3,13 +3,13 @@
 use crate::client::{Call, Outcome};
 use crate::console::format::comma;
 use crate::console::plan::Invocation;
-use crate::console::plan::run::trouble;
-use crate::console::plan::{Done, Run, Stop};
+use crate::console::plan::run::describe_failure;
+use crate::console::plan::{Run, ScriptResult, Stop};
 
 use super::{Bench, MOST, message, pattern, publish_facts, publish_parts};
 
 /// `nats bench pub`
-pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let label = "Core NATS publisher";
     let bench = Bench::begin(run, line, label, MOST, publish_facts(line))?;
     let count = comma(bench.messages.into());
@@ -19,14 +19,14 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> Done {
     let call = |message, count| Call::Publish { message, count };
     let took = publish_parts(run, &bench, &draft, call, |outcome| match outcome {
         Outcome::Sent { .. } => Ok(()),
-        other => Err(format!("publishing: {}", trouble(other))),
+        other => Err(format!("publishing: {}", describe_failure(other))),
     })?;
     // The real CLI also waits until the server has received everything.
     let view = run.op(Call::Flush)?;
     match view.outcome {
         None => return Err(Stop::Waiting),
         Some(Outcome::Sent { .. }) => run.pass(view),
-        Some(other) => return Err(run.fail(format!("publishing: {}", trouble(other)))),
+        Some(other) => return Err(run.fail(format!("publishing: {}", describe_failure(other)))),
     }
     bench.report(run, took + run.at().since(view.started));
     run.hint("Sending takes no time on links without a bandwidth limit. This is the round-trip time to the server.");
@@ -34,7 +34,7 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats bench sub`
-pub(crate) fn subscribe(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn subscribe(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let label = "Core NATS subscriber";
     let facts =
         vec![("subject", pattern(line)), ("multi-subject", line.on("multisubject").to_string())];
@@ -49,7 +49,7 @@ pub(crate) fn subscribe(run: &mut Run<'_>, line: &Invocation) -> Done {
         return match view.outcome {
             None => Err(Stop::Waiting),
             Some(Outcome::Ended { .. }) => Ok(()),
-            Some(other) => Err(run.fail(trouble(other))),
+            Some(other) => Err(run.fail(describe_failure(other))),
         };
     };
     match view.outcome {
@@ -66,6 +66,6 @@ pub(crate) fn subscribe(run: &mut Run<'_>, line: &Invocation) -> Done {
             bench.report(run, last.since(first));
             Ok(())
         }
-        Some(other) => Err(run.fail(trouble(other))),
+        Some(other) => Err(run.fail(describe_failure(other))),
     }
 }

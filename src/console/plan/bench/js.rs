@@ -3,9 +3,9 @@
 use crate::client::{Answer, Call, Deliver, Outcome};
 use crate::console::format::comma;
 use crate::console::plan::Invocation;
-use crate::console::plan::run::trouble;
+use crate::console::plan::run::describe_failure;
 use crate::console::plan::stream::is_token;
-use crate::console::plan::{Done, OpView, Run, Stop};
+use crate::console::plan::{OpView, Run, ScriptResult, Stop};
 use crate::kernel::Span;
 use crate::nats::api::response::Purged;
 use crate::nats::api::{AckPolicy, ConsumerConfig, ConsumerInfo, to_json_text};
@@ -19,9 +19,9 @@ const CONSUMER: &str = "nats-bench";
 const EXPIRES: Span = Span::secs(2);
 
 /// `nats bench js fetch`
-pub(crate) fn fetch(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn fetch(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let label = "JetStream durable consumer (fetch)";
-    let Reading { bench, stream, consumer, batch, acks } = reading(run, line, label)?;
+    let ConsumerBench { bench, stream, consumer, batch, acks } = reading(run, line, label)?;
     let began = run.at();
     let mut done = 0;
     while done < bench.messages {
@@ -54,7 +54,7 @@ pub(crate) fn fetch(run: &mut Run<'_>, line: &Invocation) -> Done {
                 run.hint(format!("Consumer {consumer} of stream {stream} has no leader."));
                 return Err(stop);
             }
-            Some(other) => return Err(run.fail(trouble(other))),
+            Some(other) => return Err(run.fail(describe_failure(other))),
             None => 0,
         };
         if came == 0 {
@@ -79,9 +79,9 @@ pub(crate) fn fetch(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats bench js consume`
-pub(crate) fn consume(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn consume(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let label = "JetStream durable consumer (callback)";
-    let Reading { bench, stream, consumer, batch, acks } = reading(run, line, label)?;
+    let ConsumerBench { bench, stream, consumer, batch, acks } = reading(run, line, label)?;
     let view = run.op(Call::Consume {
         stream: stream.to_owned(),
         consumer: Some(consumer.to_owned()),
@@ -97,7 +97,7 @@ pub(crate) fn consume(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// Shows the progress of a subscription that ends after all messages.
-fn receive(run: &mut Run<'_>, bench: &Bench, view: &OpView<'_>, state: &str) -> Done {
+fn receive(run: &mut Run<'_>, bench: &Bench, view: &OpView<'_>, state: &str) -> ScriptResult {
     let now = view.received.last().map_or(view.started, |(at, _)| *at);
     match view.outcome {
         Some(Outcome::Ended { messages }) if *messages >= bench.messages => {
@@ -109,7 +109,7 @@ fn receive(run: &mut Run<'_>, bench: &Bench, view: &OpView<'_>, state: &str) -> 
             bench.show(run, state, *messages, now);
             Ok(())
         }
-        Some(other) => Err(run.fail(trouble(other))),
+        Some(other) => Err(run.fail(describe_failure(other))),
         None => {
             bench.show(run, state, view.received_total, now);
             Err(Stop::Waiting)
@@ -118,7 +118,7 @@ fn receive(run: &mut Run<'_>, bench: &Bench, view: &OpView<'_>, state: &str) -> 
 }
 
 /// A benchmark that reads through a consumer.
-struct Reading<'l> {
+struct ConsumerBench<'l> {
     bench: Bench,
     stream: &'l str,
     consumer: &'l str,
@@ -127,7 +127,11 @@ struct Reading<'l> {
 }
 
 /// Starts a benchmark that reads through a consumer, which is created if none is named.
-fn reading<'l>(run: &mut Run<'_>, line: &'l Invocation, label: &'static str) -> Done<Reading<'l>> {
+fn reading<'l>(
+    run: &mut Run<'_>,
+    line: &'l Invocation,
+    label: &'static str,
+) -> ScriptResult<ConsumerBench<'l>> {
     let stream = stream(run, line)?;
     let consumer = line.text("consumer").unwrap_or(CONSUMER);
     let batch = line.number("batch").unwrap_or(500).clamp(1, 10_000);
@@ -144,7 +148,7 @@ fn reading<'l>(run: &mut Run<'_>, line: &'l Invocation, label: &'static str) -> 
     }
     starting(run, &bench, label);
     let batch = u32::try_from(batch).unwrap_or(u32::MAX);
-    Ok(Reading { bench, stream, consumer, batch, acks })
+    Ok(ConsumerBench { bench, stream, consumer, batch, acks })
 }
 
 /// Announces a benchmark that reads a stream, and purges the stream if asked to.
@@ -154,7 +158,7 @@ fn begin(
     label: &'static str,
     stream: &str,
     mut facts: Vec<(&'static str, String)>,
-) -> Done<Bench> {
+) -> ScriptResult<Bench> {
     facts.extend([
         ("stream", stream.to_owned()),
         ("sleep", sleep_text(line)),
@@ -181,7 +185,7 @@ fn too_few(run: &mut Run<'_>, stream: &str, done: u64, all: u64) -> Stop {
 }
 
 /// `nats bench js ordered`
-pub(crate) fn ordered(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn ordered(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let label = "JetStream ordered ephemeral consumer";
     let stream = stream(run, line)?;
     let bench = begin(run, line, label, stream, Vec::new())?;
@@ -199,7 +203,7 @@ pub(crate) fn ordered(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// Returns the stream that a line names.
-pub(super) fn stream<'l>(run: &mut Run<'_>, line: &'l Invocation) -> Done<&'l str> {
+pub(super) fn stream<'l>(run: &mut Run<'_>, line: &'l Invocation) -> ScriptResult<&'l str> {
     let name = line.text("stream").unwrap_or("benchstream");
     if is_token(name) {
         return Ok(name);
@@ -208,7 +212,7 @@ pub(super) fn stream<'l>(run: &mut Run<'_>, line: &'l Invocation) -> Done<&'l st
     Err(run.fail(format!("{quoted} is not a valid stream name")))
 }
 
-fn create_consumer(run: &mut Run<'_>, line: &Invocation, stream: &str, batch: i64) -> Done {
+fn create_consumer(run: &mut Run<'_>, line: &Invocation, stream: &str, batch: i64) -> ScriptResult {
     struct Body<'a> {
         stream_name: &'a str,
         config: ConsumerConfig,
@@ -237,7 +241,7 @@ fn create_consumer(run: &mut Run<'_>, line: &Invocation, stream: &str, batch: i6
     Ok(())
 }
 
-pub(super) fn purge(run: &mut Run<'_>, line: &Invocation, stream: &str) -> Done {
+pub(super) fn purge(run: &mut Run<'_>, line: &Invocation, stream: &str) -> ScriptResult {
     if line.on("purge") {
         run.log(run.at(), "Purging the stream");
         let purged: Result<Purged, String> = run.api(&format!("STREAM.PURGE.{stream}"), "")?;

@@ -3,8 +3,8 @@
 use crate::client::{Call, Draft, Outcome};
 use crate::console::format::comma;
 use crate::console::plan::Invocation;
-use crate::console::plan::run::trouble;
-use crate::console::plan::{Done, Run, Stop};
+use crate::console::plan::run::describe_failure;
+use crate::console::plan::{Run, ScriptResult, Stop};
 use crate::kernel::Span;
 use crate::nats::api::{Discard, PubAck, Storage, StreamConfig, StreamInfo, to_json_text};
 use crate::nats::time::go_duration;
@@ -17,7 +17,7 @@ const BATCH: i64 = 500;
 
 /// The way a benchmark publishes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Way {
+pub(crate) enum PublishMode {
     /// Each message after the acknowledgement of the one before.
     Sync,
     /// Many messages at once.
@@ -26,7 +26,7 @@ pub(crate) enum Way {
     Batch,
 }
 
-impl Way {
+impl PublishMode {
     const fn label(self) -> &'static str {
         match self {
             Self::Sync => "JetStream synchronous publisher",
@@ -46,12 +46,15 @@ impl Way {
 }
 
 /// `nats bench js pub sync`, `async` and `batch`
-pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation, way: Way) -> Done {
-    let label = way.label();
+pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation, mode: PublishMode) -> ScriptResult {
+    let label = mode.label();
     let stream = stream(run, line)?;
     let batch = line.number("batch").unwrap_or(BATCH).clamp(1, MOST as i64);
     let mut facts = publish_facts(line);
-    facts.push(("batch", if way == Way::Sync { "0".to_owned() } else { comma(batch.into()) }));
+    facts.push((
+        "batch",
+        if mode == PublishMode::Sync { "0".to_owned() } else { comma(batch.into()) },
+    ));
     facts.push(("stream", stream.to_owned()));
     facts.push(("purge", line.on("purge").to_string()));
     if line.on("create") {
@@ -77,14 +80,14 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation, way: Way) -> Done {
     let count = comma(bench.messages.into());
     run.log(run.at(), format!("[1] Starting {label}, publishing {count} messages"));
     let draft = message(line, &bench);
-    let took = match way {
-        Way::Sync => {
+    let took = match mode {
+        PublishMode::Sync => {
             let call = |message, count| Call::JsPublish { message, count, retries: 0 };
-            publish_parts(run, &bench, &draft, call, |outcome| refused(way, outcome))?
+            publish_parts(run, &bench, &draft, call, |outcome| refused(mode, outcome))?
         }
-        Way::Async | Way::Batch => {
+        PublishMode::Async | PublishMode::Batch => {
             let batch = u32::try_from(batch).unwrap_or(u32::MAX);
-            publish_at_once(run, &bench, &draft, batch, way)?
+            publish_at_once(run, &bench, &draft, batch, mode)?
         }
     };
     bench.report(run, took);
@@ -97,16 +100,20 @@ fn publish_at_once(
     bench: &Bench,
     draft: &Draft,
     batch: u32,
-    way: Way,
-) -> Done<Span> {
+    mode: PublishMode,
+) -> ScriptResult<Span> {
     let began = run.at();
     let mut done = 0;
     while done < bench.messages {
         let count = batch.min(u32::try_from(bench.messages - done).unwrap_or(u32::MAX));
         let from = u32::try_from(done).unwrap_or(u32::MAX).saturating_add(1);
-        let call =
-            Call::JsPublishAll { message: draft.clone(), count, from, atomic: way == Way::Batch };
-        let state = if way == Way::Batch { "Committing" } else { "AckWait" };
+        let call = Call::JsPublishAll {
+            message: draft.clone(),
+            count,
+            from,
+            atomic: mode == PublishMode::Batch,
+        };
+        let state = if mode == PublishMode::Batch { "Committing" } else { "AckWait" };
         let view = match run.op(call) {
             Ok(view) if view.outcome.is_some() => view,
             other => {
@@ -115,7 +122,7 @@ fn publish_at_once(
             }
         };
         run.pass(view);
-        if let Some(Err(why)) = view.outcome.map(|outcome| refused(way, outcome)) {
+        if let Some(Err(why)) = view.outcome.map(|outcome| refused(mode, outcome)) {
             run.log(run.at(), format!("Fatal error from client 0: {why}"));
             return Err(run.fail(why));
         }
@@ -128,19 +135,19 @@ fn publish_at_once(
 }
 
 /// Returns an error if a publish failed.
-fn refused(way: Way, outcome: &Outcome) -> Result<(), String> {
+fn refused(mode: PublishMode, outcome: &Outcome) -> Result<(), String> {
     let why = match outcome {
         Outcome::Acked { acks, .. } => acks.iter().find_map(|ack| {
             let error = PubAck::parse(&ack.payload).map(|ack| ack.error)?;
             error.map(|error| error.to_string())
         }),
         Outcome::NoResponders => Some("nats: no response from stream".to_owned()),
-        other => Some(trouble(other)),
+        other => Some(describe_failure(other)),
     };
-    why.map_or(Ok(()), |why| Err(format!("publishing: {}: {why}", way.doing())))
+    why.map_or(Ok(()), |why| Err(format!("publishing: {}: {why}", mode.doing())))
 }
 
-fn create_stream(run: &mut Run<'_>, line: &Invocation, stream: &str) -> Done {
+fn create_stream(run: &mut Run<'_>, line: &Invocation, stream: &str) -> ScriptResult {
     let window = line.span("dedupwindow").unwrap_or(Span::secs(120));
     let config = StreamConfig {
         name: stream.to_owned(),

@@ -11,7 +11,7 @@ use crate::kernel::{Span, Time};
 use crate::nats::time::go_duration;
 
 use super::publish::numbered;
-use super::{Done, Run, Stop};
+use super::{Run, ScriptResult, Stop};
 
 /// The default number of messages; the real CLI's is 100,000.
 const USUAL: u64 = 100;
@@ -45,7 +45,7 @@ impl Bench {
         label: &'static str,
         most: u64,
         mut facts: Vec<(&'static str, String)>,
-    ) -> Done<Self> {
+    ) -> ScriptResult<Self> {
         let wanted = line.number("msgs").unwrap_or(USUAL as i64);
         let Ok(wanted @ 1..) = u64::try_from(wanted) else {
             return Err(run.fail("number of messages should be greater than 0"));
@@ -119,15 +119,15 @@ impl Bench {
         let bar: String = bar.chars().take(BAR as usize).collect();
         let percent = done * 100 / self.messages.max(1);
         let seconds = format!("{}s", at.since(self.began).as_nanos() / 1_000_000_000);
-        run.say(format!("{state:10} {seconds:>5} [{bar}] {percent:>3}%"));
+        run.print(format!("{state:10} {seconds:>5} [{bar}] {percent:>3}%"));
     }
 
     /// Prints the result: messages and bytes per second, and the time per message.
     fn report(&self, run: &mut Run<'_>, took: Span) {
-        run.say("");
+        run.print("");
         let nanos = u128::from(took.as_nanos());
         if nanos == 0 {
-            run.say(format!("NATS {} stats: no time has passed", self.label));
+            run.print(format!("NATS {} stats: no time has passed", self.label));
             return;
         }
         let second = 1_000_000_000u128;
@@ -135,7 +135,7 @@ impl Bench {
         let rate = messages * second / nanos;
         let bytes = messages * u128::from(self.size) * second / nanos;
         let hundredths = nanos / 10 / messages;
-        run.say(format!(
+        run.print(format!(
             "NATS {} stats: {} msgs/sec ~ {}/sec ~ {}.{:02}us",
             self.label,
             comma(i128::try_from(rate).unwrap_or(i128::MAX)),
@@ -196,7 +196,7 @@ fn publish_parts(
     message: &Draft,
     call: impl Fn(Draft, u32) -> Call,
     check: impl Fn(&Outcome) -> Result<(), String>,
-) -> Done<Span> {
+) -> ScriptResult<Span> {
     let began = run.at();
     let mut done = 0;
     let waits = matches!(call(message.clone(), 1), Call::JsPublish { .. });

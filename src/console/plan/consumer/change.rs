@@ -2,9 +2,9 @@
 
 use crate::console::format::pretty_json;
 use crate::console::plan::Invocation;
-use crate::console::plan::differences::tell_differences;
+use crate::console::plan::differences::print_differences;
 use crate::console::plan::stream::{confirm, is_token};
-use crate::console::plan::{Done, Run};
+use crate::console::plan::{Run, ScriptResult};
 use crate::nats::api::response::Success;
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, to_json_text};
 use crate::nats::json::as_json;
@@ -16,7 +16,7 @@ use super::{config, load, pick, pick_stream, show};
 const FAILED: &str = "Consumer creation failed";
 
 /// `nats consumer add`
-pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let name = line.arg(1).unwrap_or_default();
     if name.is_empty() && !line.on("ephemeral") {
         let why = "cannot prompt for user input without a terminal";
@@ -33,7 +33,7 @@ pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> Done {
     run.check("", set)?;
     let stream = pick_stream(run, line)?.config.name.clone();
     let created = create(run, &stream, &new)?;
-    tell(run, line, &created);
+    print_info(run, line, &created);
     if !line.on("defaults") {
         run.hint("Everything else has its default. The real CLI asks for it.");
     }
@@ -41,7 +41,7 @@ pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats consumer copy`
-pub(crate) fn copy(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn copy(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let stream = pick_stream(run, line)?.config.name.clone();
     let source = load(run, &stream, line.arg(1).unwrap_or_default())?;
     let source = run.check("could not load source Consumer", source)?;
@@ -63,12 +63,12 @@ pub(crate) fn copy(run: &mut Run<'_>, line: &Invocation) -> Done {
     let set = config::apply(&mut new, line).and_then(|()| config::create(&mut new, line, run.at()));
     run.check("", set)?;
     let created = create(run, &stream, &new)?;
-    tell(run, line, &created);
+    print_info(run, line, &created);
     Ok(())
 }
 
 /// `nats consumer edit`
-pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let consumer = pick(run, line)?;
     let name = consumer.name.as_str();
     if !consumer.config.is_durable() {
@@ -81,17 +81,17 @@ pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> Done {
     if !new.backoff.is_empty() && new.ack_wait != old.ack_wait {
         return Err(run.fail("consumers with backoff policies do not support editing Ack Wait"));
     }
-    if !tell_differences(run, &old, &new) || line.on("dry-run") {
+    if !print_differences(run, &old, &new) || line.on("dry-run") {
         return Ok(());
     }
     confirm(run, line)?;
     let updated = create(run, &consumer.stream_name, &new)?;
-    tell(run, line, &updated);
+    print_info(run, line, &updated);
     Ok(())
 }
 
 /// `nats consumer rm`
-pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if !line.on("force") {
         pick(run, line)?;
         return confirm(run, line);
@@ -108,7 +108,7 @@ pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// Sends a configuration; an existing consumer of that name is updated.
-fn create(run: &mut Run<'_>, stream: &str, config: &ConsumerConfig) -> Done<ConsumerInfo> {
+fn create(run: &mut Run<'_>, stream: &str, config: &ConsumerConfig) -> ScriptResult<ConsumerInfo> {
     struct Body<'a> {
         stream_name: &'a str,
         config: &'a ConsumerConfig,
@@ -139,10 +139,10 @@ fn own(config: &ConsumerConfig) -> ConsumerConfig {
     config
 }
 
-fn tell(run: &mut Run<'_>, line: &Invocation, info: &ConsumerInfo) {
+fn print_info(run: &mut Run<'_>, line: &Invocation, info: &ConsumerInfo) {
     if line.on("json") {
-        run.say_all(pretty_json(&to_json_text(info)));
+        run.print_all(pretty_json(&to_json_text(info)));
     } else {
-        run.say_all(show::consumer(info, false));
+        run.print_all(show::consumer(info, false));
     }
 }

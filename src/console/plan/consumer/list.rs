@@ -4,7 +4,7 @@ use crate::console::format::{comma, duration, pretty_json};
 use crate::console::plan::Invocation;
 use crate::console::plan::show::{ago, date};
 use crate::console::plan::stream_list::{Leaders, members};
-use crate::console::plan::{Done, Run};
+use crate::console::plan::{Run, ScriptResult};
 use crate::console::table::{Cell, Table};
 use crate::kernel::Span;
 use crate::nats::api::{ConsumerInfo, ConsumerList, ConsumerNames, Stamp, to_json_text};
@@ -14,20 +14,20 @@ use super::pick_stream;
 use super::show::acks;
 
 /// `nats consumer ls`
-pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let stream = pick_stream(run, line)?.config.name.clone();
     if line.on("names") || line.on("json") {
         let names = names(run, &stream)?;
         if line.on("json") {
-            run.say_all(pretty_json(&to_json_text(&names)));
+            run.print_all(pretty_json(&to_json_text(&names)));
         } else {
-            run.say_all(names);
+            run.print_all(names);
         }
         return Ok(());
     }
     let consumers = all(run, &stream)?;
     if consumers.is_empty() {
-        run.say("No Consumers defined");
+        run.print("No Consumers defined");
         return Ok(());
     }
     let headers = ["Name", "Description", "Created", "Ack Pending", "Unprocessed", "Last Delivery"];
@@ -43,14 +43,14 @@ pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> Done {
             ago(now, info.delivered.last_active.unwrap_or(Stamp::NONE)).into(),
         ]);
     }
-    run.say_all(table.lines());
+    run.print_all(table.lines());
     Ok(())
 }
 
 /// `nats consumer find`
-pub(crate) fn find(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn find(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let (_, found) = matching(run, line)?;
-    run.say_all(found.into_iter().map(|info| info.name));
+    run.print_all(found.into_iter().map(|info| info.name));
     Ok(())
 }
 
@@ -58,7 +58,7 @@ pub(crate) fn find(run: &mut Run<'_>, line: &Invocation) -> Done {
 pub(in crate::console::plan) fn matching(
     run: &mut Run<'_>,
     line: &Invocation,
-) -> Done<(String, Vec<ConsumerInfo>)> {
+) -> ScriptResult<(String, Vec<ConsumerInfo>)> {
     let stream = pick_stream(run, line)?.config.name.clone();
     let mut found = all(run, &stream)?;
     found.retain(|info| matches(info, line) != line.on("invert"));
@@ -101,7 +101,7 @@ fn is_pinned(info: &ConsumerInfo) -> bool {
 }
 
 /// `nats consumer report`
-pub(crate) fn report(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn report(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let stream = pick_stream(run, line)?;
     let (name, state) = (&stream.config.name, &stream.state);
     let consumers = all(run, name)?;
@@ -145,15 +145,15 @@ pub(crate) fn report(run: &mut Run<'_>, line: &Invocation) -> Done {
             info.cluster.as_ref().map(members).unwrap_or_default().into(),
         ]);
     }
-    run.say_all(table.lines());
+    run.print_all(table.lines());
     if line.on("leaders") {
-        leaders.tell(run, "Consumers");
+        leaders.print(run, "Consumers");
     }
     Ok(())
 }
 
 /// Returns the names of all consumers of a stream, requested page by page.
-fn names(run: &mut Run<'_>, stream: &str) -> Done<Vec<String>> {
+fn names(run: &mut Run<'_>, stream: &str) -> ScriptResult<Vec<String>> {
     let mut names: Vec<String> = Vec::new();
     loop {
         let page: Result<ConsumerNames, String> =
@@ -168,7 +168,7 @@ fn names(run: &mut Run<'_>, stream: &str) -> Done<Vec<String>> {
 }
 
 /// Returns the info of all consumers of a stream, requested page by page.
-fn all(run: &mut Run<'_>, stream: &str) -> Done<Vec<ConsumerInfo>> {
+fn all(run: &mut Run<'_>, stream: &str) -> ScriptResult<Vec<ConsumerInfo>> {
     let mut consumers: Vec<ConsumerInfo> = Vec::new();
     loop {
         let page: Result<ConsumerList, String> =

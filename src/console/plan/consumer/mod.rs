@@ -13,10 +13,10 @@ use crate::console::suggest::nearest;
 use crate::nats::api::{ConsumerInfo, ConsumerNames, StreamInfo};
 
 use super::stream::{is_token, pick_named};
-use super::{Done, Run};
+use super::{Run, ScriptResult};
 
 /// Returns the info of the stream named by a line.
-fn pick_stream(run: &mut Run<'_>, line: &Invocation) -> Done<StreamInfo> {
+fn pick_stream(run: &mut Run<'_>, line: &Invocation) -> ScriptResult<StreamInfo> {
     let name = line.arg(0).unwrap_or_default();
     pick_named(run, name, "could not select Stream", "could not load Stream")
 }
@@ -25,7 +25,7 @@ fn pick_stream(run: &mut Run<'_>, line: &Invocation) -> Done<StreamInfo> {
 ///
 /// As the real CLI does, it first requests that info; if this fails, it lists the streams and consumers to
 /// find out what is wrong.
-pub(super) fn pick(run: &mut Run<'_>, line: &Invocation) -> Done<ConsumerInfo> {
+pub(super) fn pick(run: &mut Run<'_>, line: &Invocation) -> ScriptResult<ConsumerInfo> {
     let name = line.arg(1).unwrap_or_default();
     if let Some(stream) = line.arg(0)
         && !name.is_empty()
@@ -54,7 +54,7 @@ pub(super) fn pick(run: &mut Run<'_>, line: &Invocation) -> Done<ConsumerInfo> {
 }
 
 /// Requests the info of a consumer.
-fn load(run: &mut Run<'_>, stream: &str, name: &str) -> Done<Result<ConsumerInfo, String>> {
+fn load(run: &mut Run<'_>, stream: &str, name: &str) -> ScriptResult<Result<ConsumerInfo, String>> {
     for (what, name) in [("stream", stream), ("consumer", name)] {
         if !is_token(name) {
             return Ok(Err(format!("{} is not a valid {what} name", quoted(name))));

@@ -4,7 +4,7 @@ use crate::console::format::{pretty_json, quoted};
 use crate::console::plan::Invocation;
 use crate::console::plan::cluster::{preferred, watch_election};
 use crate::console::plan::stream::confirm;
-use crate::console::plan::{Done, Run};
+use crate::console::plan::{Run, ScriptResult};
 use crate::kernel::Span;
 use crate::nats::api::response::{Nothing, Success};
 use crate::nats::api::{ConsumerPaused, Moment, PriorityPolicy, to_json_text};
@@ -20,18 +20,18 @@ const TRIES: usize = 5;
 const PAUSE: Span = Span::secs(3_600);
 
 /// `nats consumer info` and `nats consumer state`
-pub(crate) fn info(run: &mut Run<'_>, line: &Invocation, state_only: bool) -> Done {
+pub(crate) fn info(run: &mut Run<'_>, line: &Invocation, state_only: bool) -> ScriptResult {
     let info = pick(run, line)?;
     if line.on("json") {
-        run.say_all(pretty_json(&to_json_text(&info)));
+        run.print_all(pretty_json(&to_json_text(&info)));
     } else {
-        run.say_all(show::consumer(&info, state_only));
+        run.print_all(show::consumer(&info, state_only));
     }
     Ok(())
 }
 
 /// `nats consumer pause`
-pub(crate) fn pause(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn pause(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let info = pick(run, line)?;
     let until = match line.arg(2) {
         Some(text) => {
@@ -47,7 +47,7 @@ pub(crate) fn pause(run: &mut Run<'_>, line: &Invocation) -> Done {
         return Err(run.fail("consumer failed to pause, perhaps a time in the past was given"));
     }
     let (date, left) = (show::date(&paused.pause_until), show::seconds(paused.pause_remaining));
-    run.say(format!("Paused {stream} > {name} until {date} ({left})"));
+    run.print(format!("Paused {stream} > {name} until {date} ({left})"));
     if line.arg(2).is_none() {
         run.hint("Paused for one hour, as the real CLI suggests.");
     }
@@ -55,7 +55,7 @@ pub(crate) fn pause(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats consumer resume`
-pub(crate) fn resume(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn resume(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let info = pick(run, line)?;
     if !info.paused {
         return Err(run.fail("consumer is not paused"));
@@ -65,7 +65,7 @@ pub(crate) fn resume(run: &mut Run<'_>, line: &Invocation) -> Done {
     send_pause(run, stream, name, None)?;
     let left = Span(u64::try_from(info.pause_remaining).unwrap_or(0));
     let until = Calendar::of(info.ts.0.unwrap_or(run.at()) + left).local();
-    run.say(format!(
+    run.print(format!(
         "Consumer {stream} > {name} was resumed while previously paused until {until}"
     ));
     Ok(())
@@ -76,7 +76,7 @@ fn send_pause(
     stream: &str,
     name: &str,
     until: Option<&Moment>,
-) -> Done<ConsumerPaused> {
+) -> ScriptResult<ConsumerPaused> {
     struct Body<'a> {
         pause_until: &'a Moment,
     }
@@ -88,7 +88,7 @@ fn send_pause(
 }
 
 /// `nats consumer unpin`
-pub(crate) fn unpin(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn unpin(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     struct Body<'a> {
         group: &'a str,
     }
@@ -119,12 +119,12 @@ pub(crate) fn unpin(run: &mut Run<'_>, line: &Invocation) -> Done {
     run.check("", done)?;
     let client = info.priority_groups.iter().find(|state| state.group == group);
     let client = client.map(|state| state.pinned_client_id.as_str()).unwrap_or_default();
-    run.say(format!("Unpinned client {client} from Priority Group {stream} > {name} > {group}"));
+    run.print(format!("Unpinned client {client} from Priority Group {stream} > {name} > {group}"));
     Ok(())
 }
 
 /// `nats consumer cluster step-down`
-pub(crate) fn step_down(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn step_down(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let info = pick(run, line)?;
     let (stream, name) = (info.stream_name.clone(), info.name.clone());
     let group = info.cluster.clone().unwrap_or_default();
@@ -157,7 +157,7 @@ pub(crate) fn step_down(run: &mut Run<'_>, line: &Invocation) -> Done {
     if !elected {
         return Err(run.fail("consumer did not elect a new leader in time"));
     }
-    run.say("");
-    run.say_all(show::consumer(&last, false));
+    run.print("");
+    run.print_all(show::consumer(&last, false));
     Ok(())
 }

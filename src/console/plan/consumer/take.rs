@@ -4,9 +4,9 @@ use crate::client::{Answer, Call, Delivery, Outcome};
 use crate::console::format::{clock, comma, quoted};
 use crate::console::plan::Invocation;
 use crate::console::plan::message::header_lines;
-use crate::console::plan::run::trouble;
+use crate::console::plan::run::describe_failure;
 use crate::console::plan::subscribe::{end, shown};
-use crate::console::plan::{Done, Run};
+use crate::console::plan::{Run, ScriptResult};
 use crate::kernel::{Span, Time};
 use crate::nats::Message;
 use crate::nats::api::AckPolicy;
@@ -22,7 +22,7 @@ const TIMEOUT: Span = Span::secs(5);
 const MOST: i64 = 200;
 
 /// `nats consumer next`
-pub(crate) fn next(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn next(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let answer = answer(run, line)?;
     let (stream, name) = (line.arg(0).unwrap_or_default(), line.arg(1).unwrap_or_default());
     let wanted = line.number("count").unwrap_or(1);
@@ -37,7 +37,7 @@ pub(crate) fn next(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats consumer sub`
-pub(crate) fn sub(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn sub(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let info = pick(run, line)?;
     let config = &info.config;
     let wanted = line.toggle("ack") != Some(false) && config.ack_policy != AckPolicy::None;
@@ -48,15 +48,15 @@ pub(crate) fn sub(run: &mut Run<'_>, line: &Invocation) -> Done {
     let raw = line.on("raw");
     if !raw {
         let subject = &config.deliver_subject;
-        run.say(format!("Subscribing to topic {subject} auto acknowledgment: {wanted}"));
-        run.say("");
-        run.say("Consumer Info:");
-        run.say(format!("  Ack Policy: {}", acks(config.ack_policy)));
+        run.print(format!("Subscribing to topic {subject} auto acknowledgment: {wanted}"));
+        run.print("");
+        run.print("Consumer Info:");
+        run.print(format!("  Ack Policy: {}", acks(config.ack_policy)));
         if config.ack_policy != AckPolicy::None {
             let wait = go_duration(u64::try_from(config.ack_wait).unwrap_or(0));
-            run.say(format!("    Ack Wait: {wait}"));
+            run.print(format!("    Ack Wait: {wait}"));
         }
-        run.say("");
+        run.print("");
     }
     let view = run.op(Call::Consume {
         stream: info.stream_name.clone(),
@@ -70,19 +70,19 @@ pub(crate) fn sub(run: &mut Run<'_>, line: &Invocation) -> Done {
     })?;
     for (_, (at, message)) in shown(run, view) {
         if raw {
-            run.say(message.text());
+            run.print(message.text());
             continue;
         }
         head(run, at, message);
         headers(run, message, "   ");
-        run.say_all(message.text().lines().map(str::to_owned));
-        run.say("");
+        run.print_all(message.text().lines().map(str::to_owned));
+        run.print("");
     }
     end(run, view)
 }
 
 /// Returns the answer to each message, if any.
-fn answer(run: &mut Run<'_>, line: &Invocation) -> Done<Option<Answer>> {
+fn answer(run: &mut Run<'_>, line: &Invocation) -> ScriptResult<Option<Answer>> {
     if line.on("term") {
         if line.on("ack") || line.on("nak") {
             return Err(run.fail("can not both Acknowledge and Terminate message"));
@@ -102,7 +102,7 @@ fn take(
     stream: &str,
     name: &str,
     answer: Option<&Answer>,
-) -> Done {
+) -> ScriptResult {
     // With --wait, the answer is sent later; the delay was chosen when the line was typed.
     let later = line.span("@wait").filter(|wait| *wait > Span::ZERO);
     let call = Call::Next {
@@ -131,18 +131,18 @@ fn take(
             let why = "nats: no responders available for request";
             return Err(nothing(run, stream, name, why)?);
         }
-        Some(other) => return Err(run.fail(trouble(other))),
+        Some(other) => return Err(run.fail(describe_failure(other))),
     };
     run.pass(view);
     if line.on("raw") {
-        run.say(message.text());
+        run.print(message.text());
     } else {
         head(run, run.at(), message);
         if headers(run, message, "  ") {
-            run.say("");
+            run.print("");
         }
-        run.say("");
-        run.say_all(message.text().lines().map(str::to_owned));
+        run.print("");
+        run.print_all(message.text().lines().map(str::to_owned));
     }
     let Some(answer) = answer else { return Ok(()) };
     if let Some(later) = later {
@@ -156,20 +156,25 @@ fn take(
         _ => "Acknowledged message",
     };
     if !line.on("raw") {
-        run.say("");
+        run.print("");
         match later {
             Some(later) => {
-                run.say(format!("{done} after {} delay", go_duration(later.as_nanos())));
+                run.print(format!("{done} after {} delay", go_duration(later.as_nanos())));
             }
-            None => run.say(done),
+            None => run.print(done),
         }
-        run.say("");
+        run.print("");
     }
     Ok(())
 }
 
 /// Prints why no message came, as the real CLI does, after a request for the consumer's info.
-fn nothing(run: &mut Run<'_>, stream: &str, name: &str, why: &str) -> Done<super::super::Stop> {
+fn nothing(
+    run: &mut Run<'_>,
+    stream: &str,
+    name: &str,
+    why: &str,
+) -> ScriptResult<super::super::Stop> {
     Ok(match load(run, stream, name)? {
         Err(why) => run.fail(format!("could not load consumer {}: {why}", quoted(name))),
         Ok(info) if info.config.is_push() => {
@@ -187,19 +192,19 @@ fn headers(run: &mut Run<'_>, message: &Message, indent: &str) -> bool {
     if headers.is_empty() {
         return false;
     }
-    run.say("");
-    run.say("Headers:");
-    run.say("");
-    run.say_all(headers.iter().map(|header| format!("{indent}{header}")));
-    run.say("");
-    run.say("Data:");
+    run.print("");
+    run.print("Headers:");
+    run.print("");
+    run.print_all(headers.iter().map(|header| format!("{indent}{header}")));
+    run.print("");
+    run.print("Data:");
     true
 }
 
 /// Prints the line above a message: the metadata that its consumer added.
 fn head(run: &mut Run<'_>, at: Time, message: &Message) {
     let subject = &message.subject;
-    run.say(match Delivery::of(message) {
+    run.print(match Delivery::of(message) {
         Some(told) => format!(
             "[{}] subj: {subject} / tries: {} / cons seq: {} / str seq: {} / pending: {}",
             clock(at),

@@ -1,6 +1,6 @@
 //! `nats kv add`, `edit`, `info`, `compact` and the table of buckets of `nats kv ls`.
 
-use crate::client::kv::{Act, Bucket, Got, Op};
+use crate::client::kv::{Bucket, KvResult, Op, OpKind};
 use crate::console::columns::Columns;
 use crate::console::format::{comma, ibytes};
 use crate::console::plan::Invocation;
@@ -10,30 +10,30 @@ use crate::nats::time::go_duration;
 
 use super::super::show::{ago, date, nanos, replicas, storage};
 use super::super::stream_list::all;
-use super::super::{Done, Run};
+use super::super::{Run, ScriptResult};
 use super::{ask, confirm, op, status};
 
 /// `nats kv add`
-pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let mut bucket = Bucket::default();
     let applied = apply(&mut bucket, line);
     run.check("", applied)?;
-    change(run, line, Act::Add, bucket)
+    change(run, line, OpKind::Add, bucket)
 }
 
 /// `nats kv edit`
-pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let mut bucket = Bucket::of(&status(run, line)?.config);
     let applied = apply(&mut bucket, line);
     run.check("", applied)?;
-    change(run, line, Act::Edit, bucket)
+    change(run, line, OpKind::Edit, bucket)
 }
 
 /// Creates or changes a bucket and shows the result.
-fn change(run: &mut Run<'_>, line: &Invocation, act: Act, bucket: Bucket) -> Done {
+fn change(run: &mut Run<'_>, line: &Invocation, act: OpKind, bucket: Bucket) -> ScriptResult {
     ask(run, Op { config: Some(Box::new(bucket)), ..op(act, line) })?;
     let info = status(run, line)?;
-    run.say_all(block(info));
+    run.print_all(block(info));
     Ok(())
 }
 
@@ -93,14 +93,14 @@ fn apply(bucket: &mut Bucket, line: &Invocation) -> Result<(), String> {
 }
 
 /// `nats kv info`
-pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if line.arg(0).is_none() {
         let stop = run.fail("cannot prompt for user input without a terminal");
         run.hint("Add the name of the bucket. 'nats kv ls' lists all buckets.");
         return Err(stop);
     }
     let info = status(run, line)?;
-    run.say_all(block(info));
+    run.print_all(block(info));
     Ok(())
 }
 
@@ -174,9 +174,9 @@ fn origin(block: &mut Columns, name: &str, info: &SourceInfo) {
 }
 
 /// `nats kv compact`
-pub(crate) fn compact(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn compact(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     confirm(run, line)?;
-    if let Got::Purged(keys) = ask(run, op(Act::PurgeDeletes, line))? {
+    if let KvResult::Purged(keys) = ask(run, op(OpKind::PurgeDeletes, line))? {
         run.hint(match keys {
             0 => "There are no deleted keys. (The real CLI prints nothing.)".to_owned(),
             1 => "The history of 1 deleted key was removed. (The real CLI prints nothing.)"
@@ -190,19 +190,19 @@ pub(crate) fn compact(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats kv ls`: the buckets, or the keys of one.
-pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if line.arg(0).is_some() {
         return super::read::keys(run, line);
     }
     let mut buckets = all(run, "")?;
     buckets.retain(|info| info.config.name.starts_with("KV_"));
     if buckets.is_empty() {
-        run.say("No Key-Value buckets found");
+        run.print("No Key-Value buckets found");
         return Ok(());
     }
     if line.on("names") {
         buckets.sort_by(|a, b| a.config.name.cmp(&b.config.name));
-        run.say_all(buckets.iter().map(|info| bucket_of(&info.config.name).to_owned()));
+        run.print_all(buckets.iter().map(|info| bucket_of(&info.config.name).to_owned()));
         return Ok(());
     }
     let headers = ["Bucket", "Description", "Created", "Size", "Values", "Last Update"];
@@ -217,6 +217,6 @@ pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> Done {
             ago(info.ts.0.unwrap_or(run.at()), info.state.last_ts).into(),
         ]);
     }
-    run.say_all(table.lines());
+    run.print_all(table.lines());
     Ok(())
 }

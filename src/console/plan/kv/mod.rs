@@ -4,27 +4,27 @@ pub(crate) mod bucket;
 pub(crate) mod key;
 pub(crate) mod read;
 
-use crate::client::kv::{Act, Entry, Got, KvError, Op};
+use crate::client::kv::{Entry, KvError, KvResult, Op, OpKind};
 use crate::client::{Call, Outcome};
 use crate::console::plan::Invocation;
 use crate::nats::api::{ApiError, Stamp, StreamInfo};
 
-use super::run::trouble;
+use super::run::describe_failure;
 use super::show::date;
-use super::{Done, Run, Stop};
+use super::{Run, ScriptResult, Stop};
 
 /// Returns an operation on the bucket named by a line's first argument.
-fn op(act: Act, line: &Invocation) -> Op {
+fn op(act: OpKind, line: &Invocation) -> Op {
     Op::new(act, line.arg(0).unwrap_or_default())
 }
 
 /// Returns an operation on the key named by a line's second argument.
-fn key_op(act: Act, line: &Invocation) -> Op {
+fn key_op(act: OpKind, line: &Invocation) -> Op {
     Op { key: line.arg(1).unwrap_or_default().to_owned(), ..op(act, line) }
 }
 
 /// Runs an operation. Errors are worded as in Go's client.
-fn ask<'a>(run: &mut Run<'a>, op: Op) -> Done<&'a Got> {
+fn ask<'a>(run: &mut Run<'a>, op: Op) -> ScriptResult<&'a KvResult> {
     let (act, dialect, bucket) = (op.act, run.dialect(), op.bucket.clone());
     match run.ask(Call::Kv(Box::new(Op { dialect, ..op })))? {
         Outcome::Kv(Ok(got)) => Ok(got),
@@ -33,13 +33,13 @@ fn ask<'a>(run: &mut Run<'a>, op: Op) -> Done<&'a Got> {
 }
 
 /// Prints why an operation failed, and a hint if there is one.
-fn refused(run: &mut Run<'_>, act: Act, bucket: &str, outcome: &Outcome) -> Stop {
+fn refused(run: &mut Run<'_>, act: OpKind, bucket: &str, outcome: &Outcome) -> Stop {
     let stop = run.fail(match outcome {
-        Outcome::Kv(Err(KvError::Api(error))) if act == Act::Add && is(error, EXISTS) => {
+        Outcome::Kv(Err(KvError::Api(error))) if act == OpKind::Add && is(error, EXISTS) => {
             in_use(bucket)
         }
         // Go's client prints its own error, then the server's.
-        Outcome::Kv(Err(KvError::Api(error))) if act == Act::Remove && is(error, GONE) => {
+        Outcome::Kv(Err(KvError::Api(error))) if act == OpKind::Remove && is(error, GONE) => {
             format!("nats: bucket not found: {bucket}\n{}", said(act, outcome))
         }
         _ => said(act, outcome),
@@ -75,7 +75,7 @@ fn is(error: &ApiError, which: ApiError) -> bool {
 }
 
 /// Returns the error text of Go's client for a failed operation.
-fn said(act: Act, outcome: &Outcome) -> String {
+fn said(act: OpKind, outcome: &Outcome) -> String {
     let writes = act.writes();
     let api = |error: &ApiError| {
         let ApiError { code, err_code, description } = error;
@@ -86,29 +86,29 @@ fn said(act: Act, outcome: &Outcome) -> String {
     };
     match outcome {
         Outcome::Kv(Err(KvError::Exists(error))) => format!("{}: key exists", api(error)),
-        Outcome::Kv(Err(KvError::WrongLast(error))) if act == Act::Update => {
+        Outcome::Kv(Err(KvError::WrongLast(error))) if act == OpKind::Update => {
             format!("{}: nats: key revision mismatch", api(error))
         }
         Outcome::Kv(Err(KvError::WrongLast(error) | KvError::Api(error))) => api(error),
         // The valid form after the colon is this console's own hint.
         Outcome::Invalid(why) => format!("nats: {}", why.split(": ").next().unwrap_or_default()),
         Outcome::NoResponders if writes => "nats: no response from stream".to_owned(),
-        other => trouble(other),
+        other => describe_failure(other),
     }
 }
 
 /// Returns the entries that an operation returns.
-fn entries<'a>(run: &mut Run<'a>, op: Op) -> Done<&'a [Entry]> {
+fn entries<'a>(run: &mut Run<'a>, op: Op) -> ScriptResult<&'a [Entry]> {
     match ask(run, op)? {
-        Got::Entries(entries) => Ok(entries),
+        KvResult::Entries(entries) => Ok(entries),
         _ => Ok(&[]),
     }
 }
 
 /// Returns the info of the bucket's stream.
-fn status<'a>(run: &mut Run<'a>, line: &Invocation) -> Done<&'a StreamInfo> {
-    match ask(run, op(Act::Status, line))? {
-        Got::Bucket(info) => Ok(info),
+fn status<'a>(run: &mut Run<'a>, line: &Invocation) -> ScriptResult<&'a StreamInfo> {
+    match ask(run, op(OpKind::Status, line))? {
+        KvResult::Bucket(info) => Ok(info),
         _ => Err(run.fail("nats: unexpected answer")),
     }
 }
@@ -119,7 +119,7 @@ fn created(entry: &Entry) -> String {
 }
 
 /// Fails unless the line has `--force`: this console cannot ask for confirmation.
-fn confirm(run: &mut Run<'_>, line: &Invocation) -> Done {
+fn confirm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if line.on("force") {
         return Ok(());
     }

@@ -1,6 +1,6 @@
 //! `nats kv get`, `history`, `watch` and the keys of `nats kv ls`: commands that read keys.
 
-use crate::client::kv::{Act, Entry, Got, Op, Operation};
+use crate::client::kv::{Entry, KvResult, Op, OpKind, Operation};
 use crate::client::{Call, Outcome};
 use crate::console::format::comma;
 use crate::console::plan::Invocation;
@@ -8,35 +8,35 @@ use crate::console::table::{Cell, Table};
 use crate::nats::api::response::encoded;
 
 use super::super::subscribe::{end, shown};
-use super::super::{Done, Run};
+use super::super::{Run, ScriptResult};
 use super::{ask, created, entries, key_op, op, refused};
 
 /// The number of bytes of a value that `get` shows without `--raw`.
 const SHOWN: usize = 120;
 
 /// `nats kv get`
-pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let revision = line.number("revision").and_then(|n| u64::try_from(n).ok());
-    let Got::Entry(entry) = ask(run, Op { revision, ..key_op(Act::Get, line) })? else {
+    let KvResult::Entry(entry) = ask(run, Op { revision, ..key_op(OpKind::Get, line) })? else {
         return Err(run.fail("nats: unexpected answer"));
     };
     if line.on("raw") {
-        run.say(entry.text());
+        run.print(entry.text());
         return Ok(());
     }
     let bucket = line.arg(0).unwrap_or_default();
     let (key, at) = (&entry.key, created(entry));
-    run.say(format!("{bucket} > {key} revision: {} created @ {at}", entry.revision));
-    run.say("");
+    run.print(format!("{bucket} > {key} revision: {} created @ {at}", entry.revision));
+    run.print("");
     let text = value(entry);
     if text.len() > SHOWN {
         let length = comma(text.len() as i128);
-        run.say(format!("Showing first {SHOWN} bytes of {length}, use --raw for full data"));
-        run.say("");
+        run.print(format!("Showing first {SHOWN} bytes of {length}, use --raw for full data"));
+        run.print("");
         let end = (0..=SHOWN).rev().find(|&end| text.is_char_boundary(end)).unwrap_or(0);
-        run.say(&text[..end]);
+        run.print(&text[..end]);
     } else {
-        run.say(text);
+        run.print(text);
     }
     if !is_plain(&entry.value) {
         run.hint("Shown in base64 because it is not plain ASCII. To see it unchanged, add --raw.");
@@ -55,8 +55,8 @@ pub(super) fn value(entry: &Entry) -> String {
 }
 
 /// `nats kv history`
-pub(crate) fn history(run: &mut Run<'_>, line: &Invocation) -> Done {
-    let entries = entries(run, key_op(Act::History, line))?;
+pub(crate) fn history(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    let entries = entries(run, key_op(OpKind::History, line))?;
     table(run, line, entries);
     Ok(())
 }
@@ -77,7 +77,7 @@ pub(super) fn table(run: &mut Run<'_>, line: &Invocation, entries: &[Entry]) {
             shortened(&value(entry)).into(),
         ]);
     }
-    run.say_all(table.lines());
+    run.print_all(table.lines());
 }
 
 /// Shortens a long value to its beginning and end.
@@ -91,7 +91,7 @@ pub(super) fn shortened(text: &str) -> String {
 }
 
 /// `nats kv watch`
-pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     let revision = line.number("revision").and_then(|n| u64::try_from(n).ok());
     if line.on("history") && line.on("updates") {
@@ -105,43 +105,43 @@ pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> Done {
         ignore_deletes: line.toggle("deletes") == Some(false),
         revision: revision.filter(|revision| *revision > 0),
         dialect: run.dialect(),
-        ..op(Act::Watch, line)
+        ..op(OpKind::Watch, line)
     })))?;
     for (_, (_, message)) in shown(run, view) {
         let Some(entry) = Entry::delivered(bucket, message) else { continue };
         let (at, what, key) = (created(&entry), entry.operation.name(), &entry.key);
-        run.say(match entry.operation {
+        run.print(match entry.operation {
             Operation::Put => format!("[{at}] {what} {bucket} > {key}: {}", entry.text()),
             _ => format!("[{at}] {what} {bucket} > {key}"),
         });
     }
     match view.outcome {
         Some(outcome @ (Outcome::Kv(Err(_)) | Outcome::Invalid(_))) => {
-            Err(refused(run, Act::Watch, bucket, outcome))
+            Err(refused(run, OpKind::Watch, bucket, outcome))
         }
         _ => end(run, view),
     }
 }
 
 /// `nats kv ls BUCKET`: lists the keys.
-pub(in super::super) fn keys(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(in super::super) fn keys(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let patterns: Vec<String> = line.arg(1).map(str::to_owned).into_iter().collect();
     let bucket = line.arg(0).unwrap_or_default();
     let values = line.on("display-value");
     if !line.on("verbose") {
-        let keys = match ask(run, Op { keys: patterns, ..op(Act::Keys, line) })? {
-            Got::Keys(keys) => keys.as_slice(),
+        let keys = match ask(run, Op { keys: patterns, ..op(OpKind::Keys, line) })? {
+            KvResult::Keys(keys) => keys.as_slice(),
             _ => &[],
         };
         if keys.is_empty() {
-            run.say("No keys found in bucket");
+            run.print("No keys found in bucket");
         }
-        run.say_all(keys.iter().cloned());
+        run.print_all(keys.iter().cloned());
         return Ok(());
     }
-    let entries = entries(run, Op { keys: patterns, ..op(Act::Entries, line) })?;
+    let entries = entries(run, Op { keys: patterns, ..op(OpKind::Entries, line) })?;
     if entries.is_empty() {
-        run.say("No keys found in bucket");
+        run.print("No keys found in bucket");
         return Ok(());
     }
     let headers = ["Key", "Created", "Delta", "Revision", "Value"];
@@ -159,6 +159,6 @@ pub(in super::super) fn keys(run: &mut Run<'_>, line: &Invocation) -> Done {
         }
         table.row(row);
     }
-    run.say_all(table.lines());
+    run.print_all(table.lines());
     Ok(())
 }

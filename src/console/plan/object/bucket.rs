@@ -1,8 +1,8 @@
 //! `nats object add`, `edit` and `seal`.
 
-use crate::client::object::{Act, BucketConfig, Done as Came, ObjectError, Op, name};
+use crate::client::object::{BucketConfig, ObjectError, ObjectResult, Op, OpKind, name};
 use crate::console::plan::Invocation;
-use crate::console::plan::{Done, Run};
+use crate::console::plan::{Run, ScriptResult};
 use crate::kernel::Span;
 use crate::nats::api::{Compression, Placement, Storage, StreamConfig, StreamInfo, to_json_text};
 
@@ -10,7 +10,7 @@ use super::super::kv::in_use;
 use super::{confirm, done, failed, op, show, tried};
 
 /// `nats object add`
-pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     let config = BucketConfig {
         description: line.text("description").unwrap_or_default().to_owned(),
@@ -26,18 +26,18 @@ pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> Done {
         compression: line.on("compress"),
         metadata: line.all("metadata").iter().map(|text| pair(text)).collect(),
     };
-    let created = Op { config: Some(config.into()), ..op(Act::Add, bucket, "") };
+    let created = Op { config: Some(config.into()), ..op(OpKind::Add, bucket, "") };
     match tried(run, created)? {
-        Ok(_) => tell(run, bucket),
+        Ok(_) => print_bucket(run, bucket),
         Err(ObjectError::BucketExists) => Err(run.fail(in_use(bucket))),
         Err(why) => Err(failed(run, &why)),
     }
 }
 
 /// `nats object edit`
-pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
-    let (Came::Bucket(info), _) = done(run, op(Act::Status, bucket, ""))? else {
+    let (ObjectResult::Bucket(info), _) = done(run, op(OpKind::Status, bucket, ""))? else {
         return Ok(());
     };
     let mut config = StreamConfig::clone(&info.config);
@@ -46,7 +46,7 @@ pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> Done {
     let endpoint = format!("STREAM.UPDATE.{}", name::stream(bucket));
     let updated: Result<StreamInfo, String> = run.api(&endpoint, to_json_text(&config))?;
     run.check("", updated)?;
-    tell(run, bucket)
+    print_bucket(run, bucket)
 }
 
 fn change(config: &mut StreamConfig, line: &Invocation) {
@@ -84,18 +84,18 @@ fn pair(text: &str) -> (String, String) {
 }
 
 /// `nats object seal`
-pub(crate) fn seal(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn seal(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     confirm(run, line.on("force"), "could not obtain confirmation: ")?;
-    done(run, op(Act::Seal, bucket, ""))?;
-    run.say(format!("{bucket} has been sealed"));
-    tell(run, bucket)
+    done(run, op(OpKind::Seal, bucket, ""))?;
+    run.print(format!("{bucket} has been sealed"));
+    print_bucket(run, bucket)
 }
 
 /// Requests the current state of a bucket and shows it.
-pub(super) fn tell(run: &mut Run<'_>, bucket: &str) -> Done {
-    match tried(run, op(Act::Status, bucket, ""))? {
-        Ok((Came::Bucket(info), _)) => run.say_all(show::bucket(bucket, &info)),
+pub(super) fn print_bucket(run: &mut Run<'_>, bucket: &str) -> ScriptResult {
+    match tried(run, op(OpKind::Status, bucket, ""))? {
+        Ok((ObjectResult::Bucket(info), _)) => run.print_all(show::bucket(bucket, &info)),
         Ok(_) => {}
         Err(why) => return Err(failed(run, &why)),
     }

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use crate::client::object::{Content, MAX_SIZE, ObjectMeta};
 use crate::console::format::quoted;
 use crate::console::plan::Invocation;
-use crate::console::plan::{Done, Run};
+use crate::console::plan::{Run, ScriptResult};
 
 /// Returns the content that a line names.
-pub(super) fn content(run: &mut Run<'_>, line: &Invocation) -> Done<Content> {
+pub(super) fn content(run: &mut Run<'_>, line: &Invocation) -> ScriptResult<Content> {
     if let Some(text) = line.text("text") {
         return Ok(Content::Text(text.into()));
     }

@@ -1,22 +1,22 @@
 //! `nats object info`, `ls` and `watch`.
 
-use crate::client::object::{Act, Done as Came, ObjectError, ObjectInfo, Op, name};
+use crate::client::object::{ObjectError, ObjectInfo, ObjectResult, Op, OpKind, name};
 use crate::client::{Call, Delivery, Outcome};
 use crate::console::format::{comma, ibytes};
 use crate::console::plan::Invocation;
-use crate::console::plan::run::trouble;
+use crate::console::plan::run::describe_failure;
 use crate::console::plan::show::{ago, date};
 use crate::console::plan::stream_list::all;
 use crate::console::plan::subscribe::{end, shown};
-use crate::console::plan::{Done, Run};
+use crate::console::plan::{Run, ScriptResult};
 use crate::console::table::Table;
 use crate::nats::api::Stamp;
 
-use super::bucket::tell;
+use super::bucket::print_bucket;
 use super::{done, failed, op, show, tried};
 
 /// `nats object info`
-pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     let Some(object) = line.arg(1) else {
         if bucket.is_empty() {
@@ -24,12 +24,12 @@ pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> Done {
             run.hint("All buckets: `nats object ls`");
             return Err(stop);
         }
-        return tell(run, bucket);
+        return print_bucket(run, bucket);
     };
-    let (Came::Info(info, at), _) = done(run, op(Act::Info, bucket, object))? else {
+    let (ObjectResult::Info(info, at), _) = done(run, op(OpKind::Info, bucket, object))? else {
         return Ok(());
     };
-    run.say_all(show::object(&info, at));
+    run.print_all(show::object(&info, at));
     if let Some(link) = info.link() {
         run.hint(format!("{} The real CLI crashes here.", show::leads(link)));
     }
@@ -37,20 +37,20 @@ pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> Done {
 }
 
 /// `nats object ls`
-pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let Some(bucket) = line.arg(0) else { return buckets(run, line) };
-    let list = Op { ignore_deletes: true, ..op(Act::List, bucket, "") };
+    let list = Op { ignore_deletes: true, ..op(OpKind::List, bucket, "") };
     let found = match tried(run, list)? {
-        Ok((Came::List(found), _)) => found,
+        Ok((ObjectResult::List(found), _)) => found,
         Ok(_) | Err(ObjectError::NoObjects) => Vec::new(),
         Err(why) => return Err(failed(run, &why)),
     };
     if found.is_empty() {
-        run.say("No entries found");
+        run.print("No entries found");
         return Ok(());
     }
     if line.on("names") {
-        run.say_all(found.into_iter().map(|(info, _)| info.name));
+        run.print_all(found.into_iter().map(|(info, _)| info.name));
         return Ok(());
     }
     let mut table = Table::new("Bucket Contents", &["Name", "Size", "Time"]);
@@ -58,21 +58,21 @@ pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> Done {
         let when = date(Stamp::from(at));
         table.row(vec![info.name.as_str().into(), ibytes(info.size).into(), when.into()]);
     }
-    run.say_all(table.lines());
+    run.print_all(table.lines());
     Ok(())
 }
 
-fn buckets(run: &mut Run<'_>, line: &Invocation) -> Done {
+fn buckets(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let mut found = all(run, "")?;
     found.retain(|info| name::bucket_of(&info.config.name).is_some());
     if found.is_empty() {
-        run.say("No Object Store buckets found");
+        run.print("No Object Store buckets found");
         return Ok(());
     }
     let bucket = |name: &str| name::bucket_of(name).unwrap_or_default().to_owned();
     if line.on("names") {
         found.sort_by(|a, b| a.config.name.cmp(&b.config.name));
-        run.say_all(found.iter().map(|info| bucket(&info.config.name)));
+        run.print_all(found.iter().map(|info| bucket(&info.config.name)));
         return Ok(());
     }
     found.sort_by_key(|info| info.state.bytes);
@@ -87,15 +87,15 @@ fn buckets(run: &mut Run<'_>, line: &Invocation) -> Done {
             ago(info.ts.0.unwrap_or(run.at()), info.state.last_ts).into(),
         ]);
     }
-    run.say_all(table.lines());
+    run.print_all(table.lines());
     Ok(())
 }
 
 /// `nats object watch`
-pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     let dialect = run.dialect();
-    let watch = Op { history: true, dialect, ..op(Act::Watch, bucket, "") };
+    let watch = Op { history: true, dialect, ..op(OpKind::Watch, bucket, "") };
     let view = run.op(Call::Object(watch.into()))?;
     for (_, (_, message)) in shown(run, view) {
         let (Ok(info), Some(told)) =
@@ -105,7 +105,7 @@ pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> Done {
         };
         let at = date(Stamp::from(told.stored));
         let ObjectInfo { bucket, name, size, chunks, .. } = &info;
-        run.say(if info.deleted {
+        run.print(if info.deleted {
             format!("[{at}] DEL {bucket} > {name}")
         } else {
             let (size, chunks) = (ibytes(*size), comma((*chunks).into()));
@@ -115,6 +115,6 @@ pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> Done {
     match view.outcome {
         Some(Outcome::Object(Err(why))) => Err(failed(run, why)),
         Some(Outcome::Ended { .. }) | None => end(run, view),
-        Some(other) => Err(run.fail(trouble(other))),
+        Some(other) => Err(run.fail(describe_failure(other))),
     }
 }

@@ -7,20 +7,20 @@ pub(crate) mod list;
 mod show;
 pub(crate) mod transfer;
 
-use crate::client::object::{Act, Done as Came, ObjectError, Op, hex};
+use crate::client::object::{ObjectError, ObjectResult, Op, OpKind, hex};
 use crate::client::{Call, Outcome};
 use crate::kernel::Time;
 
-use super::run::trouble;
-use super::{Done, Run, Stop};
+use super::run::describe_failure;
+use super::{Run, ScriptResult, Stop};
 
 /// Returns an operation on a bucket or object.
-fn op(act: Act, bucket: &str, name: &str) -> Op {
+fn op(act: OpKind, bucket: &str, name: &str) -> Op {
     Op::object(act, bucket, name)
 }
 
 /// Runs an operation and returns its result with the time it ended; the inner error is one of the store.
-fn tried(run: &mut Run<'_>, op: Op) -> Done<Result<(Came, Time), ObjectError>> {
+fn tried(run: &mut Run<'_>, op: Op) -> ScriptResult<Result<(ObjectResult, Time), ObjectError>> {
     let op = Op { dialect: run.dialect(), ..op };
     let view = run.op(Call::Object(op.into()))?;
     let outcome = view.outcome.ok_or(Stop::Waiting)?;
@@ -28,12 +28,12 @@ fn tried(run: &mut Run<'_>, op: Op) -> Done<Result<(Came, Time), ObjectError>> {
     match outcome {
         Outcome::Object(Ok(came)) => Ok(Ok((came.clone(), view.ended.unwrap_or(view.started)))),
         Outcome::Object(Err(why)) => Ok(Err(why.clone())),
-        other => Err(run.fail(trouble(other))),
+        other => Err(run.fail(describe_failure(other))),
     }
 }
 
 /// Runs an operation and returns its result with the time it ended; an error ends the script.
-fn done(run: &mut Run<'_>, op: Op) -> Done<(Came, Time)> {
+fn done(run: &mut Run<'_>, op: Op) -> ScriptResult<(ObjectResult, Time)> {
     let result = tried(run, op)?;
     result.map_err(|why| failed(run, &why))
 }
@@ -63,7 +63,7 @@ fn failed(run: &mut Run<'_>, why: &ObjectError) -> Stop {
 }
 
 /// Fails unless `force` is set: this console cannot ask for confirmation.
-fn confirm(run: &mut Run<'_>, force: bool, before: &str) -> Done {
+fn confirm(run: &mut Run<'_>, force: bool, before: &str) -> ScriptResult {
     if force {
         return Ok(());
     }

@@ -1,17 +1,17 @@
 //! `nats object put`, `get` and `del`.
 
-use crate::client::object::{Act, Done as Came, ObjectError, Op};
+use crate::client::object::{ObjectError, ObjectResult, Op, OpKind};
 use crate::console::format::{duration, ibytes};
 use crate::console::plan::Invocation;
-use crate::console::plan::{Done, Run};
+use crate::console::plan::{Run, ScriptResult};
 use crate::kernel::Span;
 
-use super::bucket::tell;
+use super::bucket::print_bucket;
 use super::content::{content, meta};
 use super::{confirm, done, failed, op, show, tried};
 
 /// `nats object put`
-pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let (bucket, file) = (line.arg(0).unwrap_or_default(), line.arg(1));
     let Some(name) = line.text("name").or(file) else {
         let stop = run.fail("--name is required when reading from stdin");
@@ -22,10 +22,10 @@ pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> Done {
         return Err(run.fail("--chunk-size has to be between 0 and 4 GiB"));
     }
     let content = content(run, line)?;
-    match tried(run, Op { show_deleted: true, ..op(Act::Info, bucket, name) })? {
-        Ok((Came::Info(info, at), _)) if !info.deleted && !line.on("force") => {
-            run.say_all(show::object(&info, at));
-            run.say("");
+    match tried(run, Op { show_deleted: true, ..op(OpKind::Info, bucket, name) })? {
+        Ok((ObjectResult::Info(info, at), _)) if !info.deleted && !line.on("force") => {
+            run.print_all(show::object(&info, at));
+            run.print("");
             confirm(run, false, "could not obtain confirmation: ")?;
         }
         Ok(_) | Err(ObjectError::NotFound | ObjectError::BadMeta) => {}
@@ -35,11 +35,11 @@ pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> Done {
         meta: Some(meta(line).into()),
         content: Some(content),
         bound: true,
-        ..op(Act::Put, bucket, &clean(name))
+        ..op(OpKind::Put, bucket, &clean(name))
     };
-    if let (Came::Stored(info), at) = done(run, put)? {
-        run.say("");
-        run.say_all(show::object(&info, at));
+    if let (ObjectResult::Stored(info), at) = done(run, put)? {
+        run.print("");
+        run.print_all(show::object(&info, at));
     }
     Ok(())
 }
@@ -65,10 +65,12 @@ fn clean(path: &str) -> String {
 }
 
 /// `nats object get`
-pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let (bucket, name) = (line.arg(0).unwrap_or_default(), line.arg(1).unwrap_or_default());
     let began = run.at();
-    let (Came::Got(got), at) = done(run, op(Act::Get, bucket, name))? else { return Ok(()) };
+    let (ObjectResult::Downloaded(got), at) = done(run, op(OpKind::Get, bucket, name))? else {
+        return Ok(());
+    };
     let base = got.info.name.rsplit('/').next().unwrap_or_default();
     let file = line.text("output").unwrap_or(base);
     let took = at.since(began);
@@ -78,25 +80,25 @@ pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> Done {
         let a_second = u64::try_from(a_second).unwrap_or(u64::MAX);
         text.push_str(&format!(" average {}/s", ibytes(a_second)));
     }
-    run.say(text);
+    run.print(text);
     Ok(())
 }
 
 /// `nats object del`
-pub(crate) fn del(run: &mut Run<'_>, line: &Invocation) -> Done {
+pub(crate) fn del(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     let Some(name) = line.arg(1) else {
-        done(run, op(Act::Status, bucket, ""))?;
+        done(run, op(OpKind::Status, bucket, ""))?;
         confirm(run, line.on("force"), "")?;
-        done(run, op(Act::Remove, bucket, ""))?;
+        done(run, op(OpKind::Remove, bucket, ""))?;
         run.hint(format!("Bucket {bucket} was removed. (The real CLI prints nothing.)"));
         return Ok(());
     };
     if !line.on("force") {
-        done(run, op(Act::Info, bucket, name))?;
+        done(run, op(OpKind::Info, bucket, name))?;
         return confirm(run, false, "");
     }
-    done(run, op(Act::Delete, bucket, name))?;
-    run.say(format!("Removed {bucket} > {name}"));
-    tell(run, bucket)
+    done(run, op(OpKind::Delete, bucket, name))?;
+    run.print(format!("Removed {bucket} > {name}"));
+    print_bucket(run, bucket)
 }

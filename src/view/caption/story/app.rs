@@ -1,6 +1,6 @@
 //! Stories about the notes of applications: their calls, their work, and the meaning for them.
 
-use crate::client::{Answer, Call, Delivery, Note, Task, Turn, kv, object};
+use crate::client::{Answer, Call, Delivery, KvAppEvent, Note, Task, kv, object};
 use crate::kernel::{CloseReason, EventKind, Span};
 use crate::world::{self, Role};
 
@@ -45,7 +45,7 @@ pub(super) fn told<'a>(scene: &Scene<'a>, note: &'a Note) -> Option<Box<Tale<'a>
             };
             tell(52, "connected|{} is connected to {} now", &[me, Word::Who(*server)])
         }
-        Note::Turn { turn, text } => turns(scene, *turn, text),
+        Note::KvAppEvent { turn, text } => turns(scene, *turn, text),
         Note::WorkStarted { task, .. } => {
             let words = [me, Word::Task(task), Word::Number(task.deliveries)];
             match task.deliveries {
@@ -163,13 +163,13 @@ fn begins(call: &Call) -> Option<Box<Tale<'_>>> {
         Call::Object(op) => {
             let words = [me, Word::Code(&op.name)];
             match op.act {
-                object::Act::Put => tell(46, "upload|{} uploads {}", &words),
-                object::Act::Get => tell(46, "download|{} downloads {}", &words),
-                object::Act::Delete => tell(46, "delete|{} deletes {}", &words),
+                object::OpKind::Put => tell(46, "upload|{} uploads {}", &words),
+                object::OpKind::Get => tell(46, "download|{} downloads {}", &words),
+                object::OpKind::Delete => tell(46, "delete|{} deletes {}", &words),
                 _ => None,
             }
         }
-        Call::Kv(op) if op.act == kv::Act::Watch => {
+        Call::Kv(op) if op.act == kv::OpKind::Watch => {
             let keys = op.keys.first().unwrap_or(&op.bucket);
             tell(44, "{} watches|{} watches {}", &[me, Word::Code(keys)])
         }
@@ -179,20 +179,20 @@ fn begins(call: &Call) -> Option<Box<Tale<'_>>> {
 }
 
 /// Returns the story of an event that matters to an application with a bucket.
-fn turns<'a>(scene: &Scene<'a>, turn: Turn, text: &'a str) -> Option<Box<Tale<'a>>> {
+fn turns<'a>(scene: &Scene<'a>, turn: KvAppEvent, text: &'a str) -> Option<Box<Tale<'a>>> {
     let me = Word::Me;
     match turn {
-        Turn::Leads => tell(92, "{} leads|{} is the leader now", &[me]),
+        KvAppEvent::Leads => tell(92, "{} leads|{} is the leader now", &[me]),
         // The words are the server's, unless they are about the application.
-        Turn::StepsDown if text.starts_with("it ") => {
+        KvAppEvent::StepsDown if text.starts_with("it ") => {
             warn(91, "{} steps down|{} is no longer the leader: {}", &[me, Word::Said(text)])
         }
-        Turn::StepsDown => {
+        KvAppEvent::StepsDown => {
             warn(91, "{} steps down|{} was too late, and is no longer the leader", &[me])
         }
-        Turn::Loses => warn(84, "too late|{} was too late, and reads the key again", &[me]),
-        Turn::Reloads if is_routine(scene, Some(true)) => None,
-        Turn::Reloads => match (text.split_once(" = "), text.strip_prefix("it has ")) {
+        KvAppEvent::Loses => warn(84, "too late|{} was too late, and reads the key again", &[me]),
+        KvAppEvent::Reloads if is_routine(scene, Some(true)) => None,
+        KvAppEvent::Reloads => match (text.split_once(" = "), text.strip_prefix("it has ")) {
             (Some((key, value)), _) => {
                 let words = [me, Word::Code(key), Word::Code(value)];
                 tell(85, "{} gets the change|{} gets the change: {} is {}", &words)

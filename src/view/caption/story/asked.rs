@@ -1,6 +1,6 @@
 //! Calls of applications: the call that caused an event, and whether it only repeats another.
 
-use crate::client::kv::Act;
+use crate::client::kv::OpKind;
 use crate::client::{Call, Client, Note, OpId, OpRecord, Outcome};
 use crate::kernel::{EventKind, ProcId, Time};
 use crate::view::causes::causes;
@@ -75,5 +75,5 @@ pub(super) fn has_restarted(scene: &Scene<'_>, process: ProcId, since: Time) -> 
 }
 
 fn writes_by_itself(op: &OpRecord) -> bool {
-    matches!(&*op.call, Call::Kv(call) if op.own && !matches!(call.act, Act::Watch | Act::Delete))
+    matches!(&*op.call, Call::Kv(call) if op.own && !matches!(call.act, OpKind::Watch | OpKind::Delete))
 }

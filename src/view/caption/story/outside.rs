@@ -1,6 +1,6 @@
 //! Stories about faults and their ends. The same fault at several places is told once.
 
-use crate::client::{Call, Client, Doing, Note, Outcome};
+use crate::client::{Activity, Call, Client, Note, Outcome};
 use crate::kernel::{EventKind, ProcId, ProcState, Trap};
 use crate::view::content::newest;
 use crate::world::{self, NodeInput};
@@ -84,7 +84,7 @@ fn are_all(scene: &Scene<'_>) -> bool {
 
 fn app_crashes<'a>(scene: &Scene<'a>, client: &'a Client) -> Option<Box<Tale<'a>>> {
     let place = scene.event.place;
-    if let Some(Doing::Crashed { tasks }) = client.doing()
+    if let Some(Activity::Crashed { tasks }) = client.activity()
         && let Some(held) = tasks.first()
     {
         let began = scene.earlier(&|event| match &event.kind {

@@ -151,7 +151,7 @@ fn acked<'a>(
 fn changed<'a>(scene: &Scene<'a>, since: Time, change: Change<'a>) -> Option<Box<Tale<'a>>> {
     let is_purge =
         |note: &server::Note| matches!(note, server::Note::Removed { reason: Removal::Rollup, .. });
-    if change.act == kv::Act::Purge && has_told(scene, since, &is_purge) {
+    if change.act == kv::OpKind::Purge && has_told(scene, since, &is_purge) {
         return None;
     }
     change.is_done()
@@ -206,14 +206,14 @@ fn bucket<'a>(
     scene: &Scene<'a>,
     since: Time,
     op: &'a kv::Op,
-    result: &'a Result<kv::Got, kv::KvError>,
+    result: &'a Result<kv::KvResult, kv::KvError>,
 ) -> Option<Box<Tale<'a>>> {
     let (me, key) = (Word::Me, Word::Code(&op.key));
     match result {
-        Ok(kv::Got::Revision(_) | kv::Got::Done) if !op.key.is_empty() => {
+        Ok(kv::KvResult::Revision(_) | kv::KvResult::Done) if !op.key.is_empty() => {
             changed(scene, since, Change::of(op))
         }
-        Ok(kv::Got::Entry(entry)) => {
+        Ok(kv::KvResult::Entry(entry)) => {
             let words = [me, key, Word::Value(&entry.value), Word::Number(entry.revision)];
             let is_newer = |subject: &str| match Place::of(subject) {
                 Some(Place::Key { bucket, key }) => bucket == op.bucket && key == op.key,
@@ -230,7 +230,7 @@ fn bucket<'a>(
                 false => tell(80, "value|{} reads {}: it is {}, at revision {}", &words),
             }
         }
-        Ok(kv::Got::Entries(entries)) => {
+        Ok(kv::KvResult::Entries(entries)) => {
             let words = [me, key, Word::Spelled(entries.len() as u64)];
             match entries.len() {
                 1 => tell(74, "history|{} gets the history of {}: one revision", &[me, key]),
@@ -246,12 +246,14 @@ fn bucket<'a>(
 
 fn store<'a>(
     op: &'a object::Op,
-    result: &'a Result<object::Done, object::ObjectError>,
+    result: &'a Result<object::ObjectResult, object::ObjectError>,
 ) -> Option<Box<Tale<'a>>> {
     let (me, name) = (Word::Me, Word::Code(&op.name));
     match result {
-        Ok(object::Done::Stored(_)) => tell(82, "ack|{} gets the ack. {} is safe", &[me, name]),
-        Ok(object::Done::Got(_)) => {
+        Ok(object::ObjectResult::Stored(_)) => {
+            tell(82, "ack|{} gets the ack. {} is safe", &[me, name])
+        }
+        Ok(object::ObjectResult::Downloaded(_)) => {
             tell(84, "complete|{} has all of {}, and the digest matches", &[me, name])
         }
         Err(object::ObjectError::DigestMismatch { .. }) => {
@@ -260,7 +262,7 @@ fn store<'a>(
             warn(90, text, &[me, name])
         }
         // The client checks whether the object exists before it puts one.
-        Err(why) if op.act != object::Act::Info => {
+        Err(why) if op.act != object::OpKind::Info => {
             warn(80, "error|{} gets an error: {}", &[me, Word::Error(why)])
         }
         _ => None,

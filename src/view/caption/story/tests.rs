@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::lesson::{Lesson, Step, check};
+use crate::lesson::{Lesson, LessonEvent, check};
 use crate::view::cast::Cast;
 use crate::view::filter::Filter;
 use crate::view::player::pacing;
@@ -12,7 +12,7 @@ use crate::view::track::Track;
 
 use super::{Story, story};
 
-/// Returns the stories of a lesson: each beat's heading, then its moments with their times.
+/// Returns the stories of a lesson: each step's heading, then its moments with their times.
 fn told(file: &Path) -> Vec<(String, Vec<(f64, Story)>)> {
     let name = file.file_name().unwrap().to_string_lossy();
     told_of(&name, &fs::read_to_string(file).unwrap())
@@ -23,22 +23,22 @@ fn told_of(name: &str, text: &str) -> Vec<(String, Vec<(f64, Story)>)> {
     let lesson = Arc::new(lesson.unwrap_or_else(|why| panic!("{why}")));
     let mut played = check::play(&lesson).unwrap();
     let end = played.history.cursor().position();
-    let mut beats = played.play.log().iter().filter_map(|mark| match mark.step {
-        Step::Entered(beat) => Some((mark.position, beat)),
+    let mut steps = played.play.log().iter().filter_map(|mark| match mark.event {
+        LessonEvent::Entered(step) => Some((mark.position, step)),
         _ => None,
     });
-    let (begin, _) = beats.next().unwrap();
-    let mut next = beats.next();
+    let (begin, _) = steps.next().unwrap();
+    let mut next = steps.next();
     let history = &mut played.history;
     history.seek(begin);
     let mut track = Track::new(history.cursor());
     let filter = Filter::for_clusters(history.cursor().topology().clusters.len());
-    let mut all = vec![(lesson.beats[0].title.clone(), Vec::new())];
+    let mut all = vec![(lesson.steps[0].title.clone(), Vec::new())];
     while history.cursor().position() < end && history.forward() {
         let world = history.cursor();
-        if let Some((_, beat)) = next.filter(|(position, _)| *position < world.position()) {
-            all.push((lesson.beats[beat].title.clone(), Vec::new()));
-            next = beats.next();
+        if let Some((_, step)) = next.filter(|(position, _)| *position < world.position()) {
+            all.push((lesson.steps[step].title.clone(), Vec::new()));
+            next = steps.next();
         }
         let hop = track.record(world, &filter, false);
         if let Some(story) = hop.and_then(|hop| story(Cast::new(world), &hop)) {

@@ -1,7 +1,7 @@
 //! Everyday names for messages: an order, a task, a change of a key, a chunk of an object.
 
 use crate::client::Draft;
-use crate::client::kv::{Act, Op, Operation};
+use crate::client::kv::{Op, OpKind, Operation};
 use crate::nats::LAST_SUBJECT_SEQUENCE;
 use crate::world::bucket::Place;
 
@@ -38,7 +38,7 @@ pub(super) fn numbered(subject: &str, seq: u64) -> String {
 /// A read or write of a key by an application.
 #[derive(Clone, Copy)]
 pub(super) struct Change<'a> {
-    pub act: Act,
+    pub act: OpKind,
     key: Word<'a>,
     value: Word<'a>,
     /// The expected revision.
@@ -61,11 +61,11 @@ impl<'a> Change<'a> {
         };
         let last = header(LAST_SUBJECT_SEQUENCE).and_then(|last| last.parse().ok());
         let act = match (Operation::read(header("KV-Operation"), None), last) {
-            (Operation::Delete, _) => Act::Delete,
-            (Operation::Purge, _) => Act::Purge,
-            (_, None) => Act::Put,
-            (_, Some(0)) => Act::Create,
-            _ => Act::Update,
+            (Operation::Delete, _) => OpKind::Delete,
+            (Operation::Purge, _) => OpKind::Purge,
+            (_, None) => OpKind::Put,
+            (_, Some(0)) => OpKind::Create,
+            _ => OpKind::Update,
         };
         let value = Word::Value(draft.text.as_bytes());
         Some(Self { act, key: Word::Code(key), value, last: last.unwrap_or(0) })
@@ -76,16 +76,16 @@ impl<'a> Change<'a> {
         let Self { key, value, last, .. } = self;
         let me = Word::Me;
         match self.act {
-            Act::Put => tell(46, "{} puts|{} puts {} into {}", &[me, value, key]),
-            Act::Create => tell(46, "{} creates|{} tries to create {}", &[me, key]),
-            Act::Update => {
+            OpKind::Put => tell(46, "{} puts|{} puts {} into {}", &[me, value, key]),
+            OpKind::Create => tell(46, "{} creates|{} tries to create {}", &[me, key]),
+            OpKind::Update => {
                 let words = [me, key, value, Word::Number(last)];
                 tell(46, "{} updates|{} updates {} to {}, if it is still at revision {}", &words)
             }
-            Act::Delete => tell(46, "{} deletes|{} deletes {}", &[me, key]),
-            Act::Purge => tell(46, "{} purges|{} purges {}", &[me, key]),
-            Act::Get => tell(30, "{} reads|{} reads {}", &[me, key]),
-            Act::History => tell(30, "{} reads|{} reads the history of {}", &[me, key]),
+            OpKind::Delete => tell(46, "{} deletes|{} deletes {}", &[me, key]),
+            OpKind::Purge => tell(46, "{} purges|{} purges {}", &[me, key]),
+            OpKind::Get => tell(30, "{} reads|{} reads {}", &[me, key]),
+            OpKind::History => tell(30, "{} reads|{} reads the history of {}", &[me, key]),
             _ => None,
         }
     }
@@ -95,8 +95,10 @@ impl<'a> Change<'a> {
     pub(super) fn is_repeated(self) -> Option<Box<Tale<'a>>> {
         let (me, key) = (Word::Me, self.key);
         match self.act {
-            Act::Put => tell(30, "{} puts again|{} puts {} into {} again", &[me, self.value, key]),
-            Act::Update => tell(30, "{} renews|{} renews {}", &[me, key]),
+            OpKind::Put => {
+                tell(30, "{} puts again|{} puts {} into {} again", &[me, self.value, key])
+            }
+            OpKind::Update => tell(30, "{} renews|{} renews {}", &[me, key]),
             _ => None,
         }
     }
@@ -105,8 +107,8 @@ impl<'a> Change<'a> {
     pub(super) fn is_done(self) -> Option<Box<Tale<'a>>> {
         let (me, key) = (Word::Me, self.key);
         match self.act {
-            Act::Delete => tell(82, "ack|{} gets the ack: {} is deleted", &[me, key]),
-            Act::Purge => tell(82, "ack|{} gets the ack: {} is purged", &[me, key]),
+            OpKind::Delete => tell(82, "ack|{} gets the ack: {} is deleted", &[me, key]),
+            OpKind::Purge => tell(82, "ack|{} gets the ack: {} is purged", &[me, key]),
             _ => tell(82, "ack|{} gets the ack: {} is {} now", &[me, key, self.value]),
         }
     }

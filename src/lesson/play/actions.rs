@@ -4,18 +4,18 @@ use crate::console::{self, Parsed, State};
 use crate::kernel::{Span, Time};
 use crate::world::{Input, World};
 
-use crate::lesson::model::{Act, Deed, Goal, PATIENCE, Part};
+use crate::lesson::model::{ActionKind, Goal, LessonAction, PATIENCE, Part};
 
 use crate::lesson::parse::app::turn;
 
-use super::{Play, Step};
+use super::{LessonEvent, Playthrough};
 
 /// Actions in progress.
 #[derive(Debug, Clone)]
-pub(super) struct Work {
-    /// The beat and item they belong to.
+pub(super) struct ActionQueue {
+    /// The step and item they belong to.
     at: (usize, usize),
-    deeds: Vec<Deed>,
+    actions: Vec<LessonAction>,
     next: usize,
     /// The console entry that must end before the next action.
     entry: Option<usize>,
@@ -23,19 +23,19 @@ pub(super) struct Work {
     since: Option<Time>,
 }
 
-impl Work {
-    pub(super) fn new(at: (usize, usize), deeds: Vec<Deed>) -> Self {
-        Self { at, deeds, next: 0, entry: None, since: None }
+impl ActionQueue {
+    pub(super) fn new(at: (usize, usize), actions: Vec<LessonAction>) -> Self {
+        Self { at, actions, next: 0, entry: None, since: None }
     }
 
     /// Returns the line of the file of the current action.
     fn line(&self) -> u32 {
-        let deed = self.next.checked_sub(1).and_then(|last| self.deeds.get(last));
-        deed.map_or(0, |deed| deed.line)
+        let action = self.next.checked_sub(1).and_then(|last| self.actions.get(last));
+        action.map_or(0, |action| action.line)
     }
 }
 
-impl Play {
+impl Playthrough {
     /// Continues the actions in progress: returns the inputs for now (none if it must wait for the engine),
     /// or nothing if there is nothing to do.
     pub(super) fn work_on(&mut self, world: &World) -> Option<Vec<Input>> {
@@ -54,7 +54,7 @@ impl Play {
                 let what = format!("{:?} gets no answer within {PATIENCE}", entry.line);
                 let (item, line) = (work.at.1, work.line());
                 work.entry = None;
-                self.mark(world, Step::Failed { item, line, what });
+                self.mark(world, LessonEvent::Failed { item, line, what });
                 return Some(inputs);
             }
             work.entry = None;
@@ -62,12 +62,12 @@ impl Play {
         if !inputs.is_empty() {
             return Some(inputs);
         }
-        let Some(deed) = work.deeds.get(work.next).cloned() else {
+        let Some(action) = work.actions.get(work.next).cloned() else {
             // All actions are done; the item checks the result.
             return None;
         };
         let (item, since) = (work.at.1, *work.since.get_or_insert(world.now()));
-        if let Act::Await(condition) = &deed.act
+        if let ActionKind::Await(condition) = &action.kind
             && !condition.holds(world, &self.context(world))
             && world.now().since(since) <= PATIENCE
         {
@@ -77,21 +77,21 @@ impl Play {
             work.next += 1;
             work.since = None;
         }
-        let refused = match self.begin(&deed, world) {
+        let refused = match self.begin(&action, world) {
             Ok(mut more) => {
                 inputs.append(&mut more);
                 return if inputs.is_empty() { self.work_on(world) } else { Some(inputs) };
             }
             Err(refused) => refused,
         };
-        self.mark(world, Step::Failed { item, line: deed.line, what: refused });
+        self.mark(world, LessonEvent::Failed { item, line: action.line, what: refused });
         self.work_on(world)
     }
 
     /// Starts an action: returns its inputs for the world, or why it is impossible.
-    fn begin(&mut self, deed: &Deed, world: &World) -> Result<Vec<Input>, String> {
-        let input = match &deed.act {
-            Act::Type(line) => {
+    fn begin(&mut self, action: &LessonAction, world: &World) -> Result<Vec<Input>, String> {
+        let input = match &action.kind {
+            ActionKind::Type(line) => {
                 // As in a shell: a line that ends with & is not waited for.
                 let (line, waits) =
                     line.strip_suffix(" &").map_or((&**line, true), |line| (line, false));
@@ -101,8 +101,8 @@ impl Play {
                 }
                 return Ok(submission.inputs);
             }
-            Act::Give(input) => input.clone(),
-            Act::Turn { app, knobs } => {
+            ActionKind::Input(input) => input.clone(),
+            ActionKind::SetKnobs { app, knobs } => {
                 let client = world.process(app).and_then(|process| world.client(process));
                 let Some(client) = client else { return Err(format!("there is no app {app}")) };
                 let Some(program) = client.program() else {
@@ -111,7 +111,7 @@ impl Play {
                 let behaviour = turn(program.behaviour(), knobs)?;
                 Input::SetBehaviour { client: app.clone(), behaviour }
             }
-            Act::Await(condition) => {
+            ActionKind::Await(condition) => {
                 let context = self.context(world);
                 if condition.holds(world, &context) {
                     return Ok(Vec::new());
@@ -122,7 +122,7 @@ impl Play {
                     condition.seen(world, &context)
                 ));
             }
-            Act::Change(change) => return change.inputs(world),
+            ActionKind::Change(change) => return change.inputs(world),
         };
         // If a line has several inputs, a later one may need the earlier ones, so each is checked only when
         // it is its turn.
@@ -139,7 +139,7 @@ impl Play {
     /// Returns whether all actions of this item are done.
     pub(super) fn is_worked_off(&self, at: (usize, usize)) -> bool {
         self.work.as_ref().is_some_and(|work| {
-            work.at == at && work.next >= work.deeds.len() && work.entry.is_none()
+            work.at == at && work.next >= work.actions.len() && work.entry.is_none()
         })
     }
 
@@ -158,12 +158,12 @@ impl Play {
     }
 
     /// Returns the client at whose console a goal is reached, if its author reaches it by typing.
-    pub fn typist_of_goal(&self) -> Option<String> {
+    pub fn console_client_of_goal(&self) -> Option<String> {
         if !self.looks.is_empty() {
             return None;
         }
-        let mut typed = self.goal()?.deeds.iter().filter_map(|deed| match &deed.act {
-            Act::Type(line) => console::parse(line).ok(),
+        let mut typed = self.goal()?.actions.iter().filter_map(|action| match &action.kind {
+            ActionKind::Type(line) => console::parse(line).ok(),
             _ => None,
         });
         match typed.next()? {
@@ -179,7 +179,7 @@ impl Play {
         if self.work.as_ref().is_some_and(|work| work.at == at) || self.seen < self.log.len() {
             return false;
         }
-        self.work = Some(Work::new(at, goal.deeds.clone()));
+        self.work = Some(ActionQueue::new(at, goal.actions.clone()));
         self.looked = None;
         true
     }

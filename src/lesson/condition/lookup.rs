@@ -1,12 +1,12 @@
 //! Reads attributes from the world: the only place where conditions use its views.
 
-use crate::client::behaviour::Doing;
+use crate::client::behaviour::Activity;
 use crate::client::{Call, Client, Outcome, kv};
-use crate::console::trouble;
+use crate::console::describe_failure;
 use crate::kernel::{ProcId, ProcState};
 use crate::world::{SourcingView, StreamView, World};
 
-use super::thing::{Place, Property, is_name};
+use super::selector::{MessagePosition, Property, is_name};
 use super::{Value, settings};
 
 /// Returns the name of a cluster of the topology.
@@ -85,16 +85,16 @@ pub(super) fn message(
     world: &World,
     cluster: &str,
     stream: &str,
-    place: Place,
+    place: MessagePosition,
     attribute: &str,
 ) -> Value {
     let view = find(world, cluster, stream);
     let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
     let found = store.and_then(|store| match place {
-        Place::First => store.get(store.first_seq()),
-        Place::Last => store.get(store.last_seq()),
-        Place::Sequence(sequence) => store.get(sequence),
-        Place::Any => None,
+        MessagePosition::First => store.get(store.first_seq()),
+        MessagePosition::Last => store.get(store.last_seq()),
+        MessagePosition::Sequence(sequence) => store.get(sequence),
+        MessagePosition::Any => None,
     });
     match (attribute, found) {
         ("exists", found) => Value::Flag(found.is_some()),
@@ -149,7 +149,7 @@ pub(super) fn app(world: &World, name: &str, attribute: &str) -> Value {
     let Some((process, client)) = client else {
         return if attribute == "exists" { Value::Flag(false) } else { Value::None };
     };
-    let tally = client.program().map(|program| *program.tally()).unwrap_or_default();
+    let tally = client.program().map(|program| *program.counters()).unwrap_or_default();
     match attribute {
         "exists" => Value::Flag(true),
         "state" => state(world, process),
@@ -166,12 +166,12 @@ pub(super) fn app(world: &World, name: &str, attribute: &str) -> Value {
             Value::Number(others + tally.received)
         }
         "published" => Value::Number(tally.published),
-        "says" => match client.doing() {
-            Some(Doing::Says { what }) => Value::Text(what.to_string()),
+        "says" => match client.activity() {
+            Some(Activity::Says { what }) => Value::Text(what.to_string()),
             _ => Value::None,
         },
         "got" => match last_of_bucket(client, true) {
-            Some((_, Outcome::Kv(Ok(kv::Got::Entry(entry))))) => {
+            Some((_, Outcome::Kv(Ok(kv::KvResult::Entry(entry))))) => {
                 Value::Text(String::from_utf8_lossy(&entry.value).into_owned())
             }
             _ => Value::None,
@@ -180,10 +180,10 @@ pub(super) fn app(world: &World, name: &str, attribute: &str) -> Value {
             .and_then(|(call, outcome)| error(call, outcome))
             .map_or(Value::None, Value::Text),
         "in-hand" => {
-            Value::Number(client.program().map_or(0, |program| program.in_hand().len()) as u64)
+            Value::Number(client.program().map_or(0, |program| program.held_tasks().len()) as u64)
         }
-        "working-on" => match client.doing() {
-            Some(Doing::Working { task, .. }) => Value::Number(task.seq),
+        "working-on" => match client.activity() {
+            Some(Activity::Working { task, .. }) => Value::Number(task.seq),
             _ => Value::None,
         },
         "finished" => Value::Number(tally.finished),
@@ -199,7 +199,7 @@ fn last_of_bucket(client: &Client, get: bool) -> Option<(&Call, &Outcome)> {
     let mut ended =
         client.ops().rev().filter_map(|(_, op)| Some((&*op.call, op.outcome.as_deref()?)));
     ended.find(|(call, _)| match call {
-        Call::Kv(call) => !get || call.act == kv::Act::Get,
+        Call::Kv(call) => !get || call.act == kv::OpKind::Get,
         Call::Object(_) => !get,
         _ => false,
     })
@@ -213,7 +213,7 @@ fn error(call: &Call, outcome: &Outcome) -> Option<String> {
         (Call::Kv(op), Outcome::NoResponders) if op.act.writes() => {
             Some("nats: no response from stream".to_owned())
         }
-        (_, outcome) => Some(trouble(outcome)),
+        (_, outcome) => Some(describe_failure(outcome)),
     }
 }
 

@@ -7,8 +7,8 @@ use crate::world::World;
 
 use super::condition::facts;
 use super::model::{Goal, Item, Part};
-use super::play::{Mark, Play, Step};
-use super::prose::{Block, Words};
+use super::play::{LessonEvent, LogEntry, Playthrough};
+use super::prose::{Block, StyledText};
 
 /// Numbers that lessons write as words. "One" is left out: it is more often a pronoun than a number.
 const NUMBERS: [(&str, &str); 11] = [
@@ -25,41 +25,41 @@ const NUMBERS: [(&str, &str); 11] = [
     ("twelve", "12"),
 ];
 
-/// Returns the first beat, starting from this number of marks in the learner's log, whose result is not the
+/// Returns the first step, starting from this number of marks in the learner's log, whose result is not the
 /// author's; none if all results so far are the same.
-pub fn first_difference(author: &Play, learner: &Play, from: usize) -> Option<usize> {
-    let own: Vec<(usize, &Mark)> = author.log_by_beat().collect();
-    let known = |beat: usize, step: &Step| {
-        let same = |mark: &&(usize, &Mark)| mark.0 == beat && is_same(&mark.1.step, step);
+pub fn first_difference(author: &Playthrough, learner: &Playthrough, from: usize) -> Option<usize> {
+    let own: Vec<(usize, &LogEntry)> = author.log_by_step().collect();
+    let known = |step: usize, event: &LessonEvent| {
+        let same = |mark: &&(usize, &LogEntry)| mark.0 == step && is_same(&mark.1.event, event);
         let place = own.iter().position(|mark| same(&mark))?;
         // A text is read in the world as it was before its item was passed.
         Some((own.get(place)?.1, own.get(place.saturating_sub(1))?.1))
     };
-    let marks: Vec<(usize, &Mark)> = learner.log_by_beat().collect();
-    for (n, (beat, mark)) in marks.iter().enumerate().skip(from) {
+    let marks: Vec<(usize, &LogEntry)> = learner.log_by_step().collect();
+    for (n, (step, mark)) in marks.iter().enumerate().skip(from) {
         let before = marks.get(n.saturating_sub(1)).map_or(*mark, |(_, before)| before);
-        let agrees = match &mark.step {
-            Step::Failed { .. } => false,
-            Step::Entered(_) => true,
-            Step::Answered(_, value) => known(*beat, &mark.step).is_some_and(
-                |(own, _)| matches!(&own.step, Step::Answered(_, own) if own == value),
+        let agrees = match &mark.event {
+            LessonEvent::Failed { .. } => false,
+            LessonEvent::Entered(_) => true,
+            LessonEvent::Answered(_, value) => known(*step, &mark.event).is_some_and(
+                |(own, _)| matches!(&own.event, LessonEvent::Answered(_, own) if own == value),
             ),
-            Step::Passed(item) => known(*beat, &mark.step).is_some_and(|(_, own)| {
-                let item = author.lesson().item((*beat, *item));
+            LessonEvent::Passed(item) => known(*step, &mark.event).is_some_and(|(_, own)| {
+                let item = author.lesson().item((*step, *item));
                 item.is_none_or(|item| reads_the_same(item, &own.world, &before.world))
             }),
         };
         if !agrees {
-            return Some(*beat);
+            return Some(*step);
         }
     }
     None
 }
 
 /// Returns whether two steps are the same, whatever their answers.
-fn is_same(one: &Step, other: &Step) -> bool {
+fn is_same(one: &LessonEvent, other: &LessonEvent) -> bool {
     match (one, other) {
-        (Step::Answered(a, _), Step::Answered(b, _)) => a == b,
+        (LessonEvent::Answered(a, _), LessonEvent::Answered(b, _)) => a == b,
         _ => one == other,
     }
 }
@@ -67,7 +67,8 @@ fn is_same(one: &Step, other: &Step) -> bool {
 /// Returns whether the values that a text names in the author's world are the same in another world.
 fn reads_the_same(item: &Item, author: &World, other: &World) -> bool {
     let mut words: Vec<String> = Vec::new();
-    let mut read = |text: &[Words]| text.iter().for_each(|part| words.extend(named(&part.text)));
+    let mut read =
+        |text: &[StyledText]| text.iter().for_each(|part| words.extend(named(&part.text)));
     match &item.part {
         Part::Prose(Block::Paragraph(text)) => read(text),
         Part::Prose(Block::List(points)) => points.iter().for_each(|text| read(text)),
@@ -108,17 +109,17 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::lesson::{Lesson, Rehearsal};
+    use crate::lesson::{Autoplay, Lesson};
 
     #[test]
     fn numbers_of_wrong_choices_need_not_be_true() {
         let with = |choices: &str| {
             let text = crate::lesson::sample::LESSON.replace("- [x] 2\n- [ ] 3\n", choices);
             let lesson = Arc::new(Lesson::parse("test.md", &text).unwrap());
-            let mut author = Rehearsal::new(&lesson).unwrap();
+            let mut author = Autoplay::new(&lesson).unwrap();
             let before = author.history().cursor().clone();
             while author.go_on(&mut |_| {}) {}
-            let asks = lesson.beats[0].items.iter().find(|item| matches!(item.part, Part::Ask(_)));
+            let asks = lesson.steps[0].items.iter().find(|item| matches!(item.part, Part::Ask(_)));
             reads_the_same(asks.unwrap(), author.history().cursor(), &before)
         };
         assert!(with("- [x] 2: both\n- [ ] 3: all three\n"));

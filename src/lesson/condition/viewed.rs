@@ -4,45 +4,45 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::client::object::{Done, name};
+use crate::client::object::{ObjectResult, name};
 use crate::client::{Call, Delivery, OpRecord, Outcome, kv};
 use crate::nats::Message;
 use crate::world::World;
 
-use super::context::{Context, Looked};
-use super::look;
-use super::thing::{Place, Thing, is_key, is_name};
+use super::context::{Context, ViewedItem};
+use super::lookup;
+use super::selector::{MessagePosition, Selector, is_key, is_name};
 
 /// Returns whether the learner has looked at a thing, on the page or at a console.
-pub(super) fn at(world: &World, context: &Context, thing: &Thing) -> bool {
-    let is = |looked: &Looked| is_of(world, looked, thing);
+pub(super) fn at(world: &World, context: &Context, thing: &Selector) -> bool {
+    let is = |looked: &ViewedItem| is_of(world, looked, thing);
     context.looked.iter().any(is) || read(world, context).iter().any(is)
 }
 
-fn is_of(world: &World, looked: &Looked, thing: &Thing) -> bool {
-    let here = |wanted: &str, cluster: usize| is_name(wanted, &look::cluster(world, cluster));
+fn is_of(world: &World, looked: &ViewedItem, thing: &Selector) -> bool {
+    let here = |wanted: &str, cluster: usize| is_name(wanted, &lookup::cluster(world, cluster));
     match (thing, looked) {
-        (Thing::Server(cluster, server), Looked::Server(id)) => {
+        (Selector::Server(cluster, server), ViewedItem::Server(id)) => {
             is_name(cluster, &world.cluster_name(*id)) && is_name(server, world.short_name(*id))
         }
-        (Thing::App(app), Looked::App(id)) => is_name(app, world.name(*id)),
-        (Thing::Stream(c, stream), Looked::Stream { cluster, name }) => {
+        (Selector::App(app), ViewedItem::App(id)) => is_name(app, world.name(*id)),
+        (Selector::Stream(c, stream), ViewedItem::Stream { cluster, name }) => {
             here(c, *cluster) && is_name(stream, name)
         }
-        (Thing::Store(c, store), Looked::Stream { cluster, name: stream }) => {
+        (Selector::Store(c, store), ViewedItem::Stream { cluster, name: stream }) => {
             here(c, *cluster)
                 && name::bucket_of(stream).is_some_and(|bucket| is_name(store, bucket))
         }
-        (Thing::Consumer(c, of, consumer), Looked::Consumer { cluster, stream, name }) => {
+        (Selector::Consumer(c, of, consumer), ViewedItem::Consumer { cluster, stream, name }) => {
             here(c, *cluster) && is_name(of, stream) && is_name(consumer, name)
         }
-        (Thing::Key(c, of, wanted), Looked::Key { cluster, bucket, key }) => {
+        (Selector::Key(c, of, wanted), ViewedItem::Key { cluster, bucket, key }) => {
             here(c, *cluster) && is_name(of, bucket) && is_key(wanted, key)
         }
-        (Thing::Object(c, of, object), Looked::Object { cluster, store, name }) => {
+        (Selector::Object(c, of, object), ViewedItem::Object { cluster, store, name }) => {
             here(c, *cluster) && is_name(of, store) && is_name(object, name)
         }
-        (thing, Looked::Message { cluster, stream, seq }) => {
+        (thing, ViewedItem::Message { cluster, stream, seq }) => {
             is_message(world, (*cluster, stream, *seq), thing)
         }
         _ => false,
@@ -50,23 +50,23 @@ fn is_of(world: &World, looked: &Looked, thing: &Thing) -> bool {
 }
 
 /// Returns whether a message is the given one, or belongs to the given key or object.
-fn is_message(world: &World, (cluster, stream, seq): (usize, &str, u64), thing: &Thing) -> bool {
+fn is_message(world: &World, (cluster, stream, seq): (usize, &str, u64), thing: &Selector) -> bool {
     let view = world.stream(cluster, stream);
     let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
     let subject = || store.and_then(|store| store.get(seq)).map(|message| message.subject.clone());
-    let here = |wanted: &str| is_name(wanted, &look::cluster(world, cluster));
+    let here = |wanted: &str| is_name(wanted, &lookup::cluster(world, cluster));
     match thing {
-        Thing::Message(c, of, place) => {
+        Selector::Message(c, of, place) => {
             here(c)
                 && is_name(of, stream)
                 && match place {
-                    Place::Any => true,
-                    Place::Sequence(wanted) => *wanted == seq,
-                    Place::First => store.is_some_and(|store| store.first_seq() == seq),
-                    Place::Last => store.is_some_and(|store| store.last_seq() == seq),
+                    MessagePosition::Any => true,
+                    MessagePosition::Sequence(wanted) => *wanted == seq,
+                    MessagePosition::First => store.is_some_and(|store| store.first_seq() == seq),
+                    MessagePosition::Last => store.is_some_and(|store| store.last_seq() == seq),
                 }
         }
-        Thing::Key(c, of, wanted) => {
+        Selector::Key(c, of, wanted) => {
             let bucket = stream.strip_prefix("KV_").filter(|bucket| is_name(of, bucket));
             here(c)
                 && bucket.zip(subject()).is_some_and(|(bucket, subject)| {
@@ -74,7 +74,7 @@ fn is_message(world: &World, (cluster, stream, seq): (usize, &str, u64), thing: 
                     key.is_some_and(|key| is_key(wanted, key))
                 })
         }
-        Thing::Object(c, of, object) => {
+        Selector::Object(c, of, object) => {
             let bucket = name::bucket_of(stream).filter(|bucket| is_name(of, bucket));
             let meta = |bucket| (object != "*").then(|| name::meta(bucket, object));
             here(c)
@@ -87,27 +87,27 @@ fn is_message(world: &World, (cluster, stream, seq): (usize, &str, u64), thing: 
 }
 
 /// Returns the things that people have read through clients since the condition's beginning.
-fn read(world: &World, context: &Context) -> Vec<Looked> {
+fn read(world: &World, context: &Context) -> Vec<ViewedItem> {
     let mut found = Vec::new();
     for (process, _, client) in world.clients() {
         let home = world.cluster_of(process).unwrap_or(0);
         let asked = client.ops().filter(|(_, op)| !op.own && op.part_of.is_none());
         for (_, op) in asked.filter(|(_, op)| op.started >= context.at) {
-            Reading { world, home, found: &mut found }.operation(op);
+            ReadCollector { world, home, found: &mut found }.operation(op);
         }
     }
     found
 }
 
 /// Collects the things that an operation has read.
-struct Reading<'a> {
+struct ReadCollector<'a> {
     world: &'a World,
     /// The cluster of the client.
     home: usize,
-    found: &'a mut Vec<Looked>,
+    found: &'a mut Vec<ViewedItem>,
 }
 
-impl Reading<'_> {
+impl ReadCollector<'_> {
     fn cluster(&self, domain: Option<&str>) -> usize {
         domain.and_then(|domain| self.world.cluster_with_domain(domain)).unwrap_or(self.home)
     }
@@ -129,32 +129,32 @@ impl Reading<'_> {
             }
             (Call::Kv(op), Some(Outcome::Kv(Ok(got)))) => {
                 let bucket: Arc<str> = op.bucket.as_str().into();
-                let key = |entry: &kv::Entry| Looked::Key {
+                let key = |entry: &kv::Entry| ViewedItem::Key {
                     cluster,
                     bucket: Arc::clone(&bucket),
                     key: entry.key.as_str().into(),
                 };
                 match got {
-                    kv::Got::Entry(entry) => self.found.push(key(entry)),
-                    kv::Got::Entries(all) => self.found.extend(all.iter().map(key)),
-                    kv::Got::Bucket(info) => self.stream(cluster, &info.config.name),
+                    kv::KvResult::Entry(entry) => self.found.push(key(entry)),
+                    kv::KvResult::Entries(all) => self.found.extend(all.iter().map(key)),
+                    kv::KvResult::Bucket(info) => self.stream(cluster, &info.config.name),
                     _ => {}
                 }
             }
             (Call::Object(op), Some(Outcome::Object(Ok(done)))) => {
                 let store: Arc<str> = op.bucket.as_str().into();
-                let object = |name: &str| Looked::Object {
+                let object = |name: &str| ViewedItem::Object {
                     cluster,
                     store: Arc::clone(&store),
                     name: name.into(),
                 };
                 match done {
-                    Done::Info(info, _) => self.found.push(object(&info.name)),
-                    Done::Got(got) => self.found.push(object(&got.info.name)),
-                    Done::List(all) => {
+                    ObjectResult::Info(info, _) => self.found.push(object(&info.name)),
+                    ObjectResult::Downloaded(got) => self.found.push(object(&got.info.name)),
+                    ObjectResult::List(all) => {
                         self.found.extend(all.iter().map(|(info, _)| object(&info.name)));
                     }
-                    Done::Bucket(info) => self.stream(cluster, &info.config.name),
+                    ObjectResult::Bucket(info) => self.stream(cluster, &info.config.name),
                     _ => {}
                 }
             }
@@ -163,7 +163,7 @@ impl Reading<'_> {
     }
 
     fn stream(&mut self, cluster: usize, name: &str) {
-        self.found.push(Looked::Stream { cluster, name: name.into() });
+        self.found.push(ViewedItem::Stream { cluster, name: name.into() });
     }
 
     /// Adds a message that a consumer delivered.
@@ -171,7 +171,7 @@ impl Reading<'_> {
         if let Some(delivery) = Delivery::of(message) {
             let cluster = self.cluster(delivery.domain.as_deref());
             let (stream, seq) = (delivery.stream, delivery.stream_seq);
-            self.found.push(Looked::Message { cluster, stream, seq });
+            self.found.push(ViewedItem::Message { cluster, stream, seq });
         }
     }
 
@@ -196,7 +196,7 @@ impl Reading<'_> {
             ["CONSUMER", "INFO" | "LIST", stream, ..] => {
                 let listed = all("consumers");
                 let names = listed.iter().chain([&body]).filter_map(|info| text(&info["name"]));
-                self.found.extend(names.map(|name| Looked::Consumer {
+                self.found.extend(names.map(|name| ViewedItem::Consumer {
                     cluster,
                     stream: (*stream).into(),
                     name,
@@ -205,7 +205,7 @@ impl Reading<'_> {
             ["STREAM", "MSG", "GET", stream] | ["DIRECT", "GET", stream, ..] => {
                 let told = reply.header("Nats-Sequence").and_then(|seq| seq.parse().ok());
                 if let Some(seq) = body["message"]["seq"].as_u64().or(told) {
-                    self.found.push(Looked::Message { cluster, stream: (*stream).into(), seq });
+                    self.found.push(ViewedItem::Message { cluster, stream: (*stream).into(), seq });
                 }
             }
             _ => {}

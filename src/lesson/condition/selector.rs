@@ -6,15 +6,15 @@ use crate::lesson::error::unknown;
 use crate::nats::subject;
 use crate::world::World;
 
-use super::attributes::{Attribute, Noun};
-use super::{Value, bucket, look};
+use super::attributes::{Attribute, SelectorKind};
+use super::{Value, bucket, lookup};
 
 /// The wildcard for any name.
 const ANY: &str = "*";
 
 /// The place of a message in its stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Place {
+pub enum MessagePosition {
     /// The first message.
     First,
     /// The last message.
@@ -27,11 +27,11 @@ pub enum Place {
 
 /// A thing of the world, by its name and those of the things it belongs to.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Thing {
+pub enum Selector {
     /// A stream: its cluster, its name.
     Stream(String, String),
     /// A message: its cluster, its stream, its place.
-    Message(String, String, Place),
+    Message(String, String, MessagePosition),
     /// A consumer: its cluster, its stream, its name.
     Consumer(String, String, String),
     /// A server: its cluster, its name.
@@ -65,9 +65,9 @@ pub(super) fn is_key(wanted: &str, key: &str) -> bool {
     wanted == key || subject::matches(wanted, key)
 }
 
-impl Thing {
+impl Selector {
     /// Parses the names of a thing of this kind.
-    pub(super) fn parse(noun: Noun, words: &[&str]) -> Result<Self, String> {
+    pub(super) fn parse(noun: SelectorKind, words: &[&str]) -> Result<Self, String> {
         let usage = noun.usage();
         let (path, rest) = words
             .split_first()
@@ -80,27 +80,27 @@ impl Thing {
         }
         let part = |n: usize| parts.get(n).map_or_else(String::new, |part| (*part).to_owned());
         Ok(match noun {
-            Noun::Stream => Self::Stream(part(0), part(1)),
-            Noun::Message => Self::Message(part(0), part(1), Place::parse(rest)?),
-            Noun::Consumer => Self::Consumer(part(0), part(1), part(2)),
-            Noun::Server => Self::Server(part(0), part(1)),
-            Noun::App => Self::App(part(0)),
-            Noun::Key => Self::Key(part(0), part(1), rest.to_owned()),
-            Noun::Store => Self::Store(part(0), part(1)),
-            Noun::Object => Self::Object(part(0), part(1), rest.to_owned()),
+            SelectorKind::Stream => Self::Stream(part(0), part(1)),
+            SelectorKind::Message => Self::Message(part(0), part(1), MessagePosition::parse(rest)?),
+            SelectorKind::Consumer => Self::Consumer(part(0), part(1), part(2)),
+            SelectorKind::Server => Self::Server(part(0), part(1)),
+            SelectorKind::App => Self::App(part(0)),
+            SelectorKind::Key => Self::Key(part(0), part(1), rest.to_owned()),
+            SelectorKind::Store => Self::Store(part(0), part(1)),
+            SelectorKind::Object => Self::Object(part(0), part(1), rest.to_owned()),
         })
     }
 
-    pub(super) fn noun(&self) -> Noun {
+    pub(super) fn noun(&self) -> SelectorKind {
         match self {
-            Self::Stream(..) => Noun::Stream,
-            Self::Message(..) => Noun::Message,
-            Self::Consumer(..) => Noun::Consumer,
-            Self::Server(..) => Noun::Server,
-            Self::App(_) => Noun::App,
-            Self::Key(..) => Noun::Key,
-            Self::Store(..) => Noun::Store,
-            Self::Object(..) => Noun::Object,
+            Self::Stream(..) => SelectorKind::Stream,
+            Self::Message(..) => SelectorKind::Message,
+            Self::Consumer(..) => SelectorKind::Consumer,
+            Self::Server(..) => SelectorKind::Server,
+            Self::App(_) => SelectorKind::App,
+            Self::Key(..) => SelectorKind::Key,
+            Self::Store(..) => SelectorKind::Store,
+            Self::Object(..) => SelectorKind::Object,
         }
     }
 
@@ -108,7 +108,7 @@ impl Thing {
     pub(super) fn is_any(&self) -> bool {
         match self {
             Self::Stream(a, b) | Self::Server(a, b) | Self::Store(a, b) => a == ANY || b == ANY,
-            Self::Message(a, b, place) => a == ANY || b == ANY || *place == Place::Any,
+            Self::Message(a, b, place) => a == ANY || b == ANY || *place == MessagePosition::Any,
             Self::Consumer(a, b, c) | Self::Object(a, b, c) => [a, b, c].iter().any(|n| *n == ANY),
             Self::App(name) => name == ANY,
             Self::Key(a, b, key) => a == ANY || b == ANY || !subject::is_literal(key),
@@ -118,23 +118,23 @@ impl Thing {
     /// Returns the things in this world that it matches.
     pub(super) fn found(&self, world: &World) -> Vec<Self> {
         match self {
-            Self::Stream(cluster, name) => look::streams(world, cluster, name)
+            Self::Stream(cluster, name) => lookup::streams(world, cluster, name)
                 .map(|(c, view)| Self::Stream(c, view.name.to_string()))
                 .collect(),
-            Self::Message(cluster, name, Place::Any) => {
+            Self::Message(cluster, name, MessagePosition::Any) => {
                 let mut all = Vec::new();
-                for (cluster, view) in look::streams(world, cluster, name) {
+                for (cluster, view) in lookup::streams(world, cluster, name) {
                     let store = view.best().map(|best| best.stream.store());
                     let messages = store.into_iter().flat_map(|store| store.iter_from(0));
                     all.extend(messages.map(|message| {
-                        let place = Place::Sequence(message.seq);
+                        let place = MessagePosition::Sequence(message.seq);
                         Self::Message(cluster.clone(), view.name.to_string(), place)
                     }));
                 }
                 all
             }
             Self::Message(cluster, name, place) => {
-                let all = look::streams(world, cluster, name);
+                let all = lookup::streams(world, cluster, name);
                 all.map(|(c, view)| Self::Message(c, view.name.to_string(), *place)).collect()
             }
             Self::Consumer(cluster, stream, name) => {
@@ -142,7 +142,7 @@ impl Thing {
                 let own =
                     all.filter(|view| is_name(stream, view.stream) && is_name(name, view.name));
                 let named = own.map(|view| {
-                    let cluster = look::cluster(world, view.cluster);
+                    let cluster = lookup::cluster(world, view.cluster);
                     Self::Consumer(cluster, view.stream.to_string(), view.name.to_string())
                 });
                 named
@@ -168,17 +168,17 @@ impl Thing {
     pub(super) fn answer(&self, world: &World, property: &Property) -> Value {
         let attribute = property.attribute.name;
         match self {
-            Self::Stream(cluster, name) => look::stream(world, cluster, name, property),
+            Self::Stream(cluster, name) => lookup::stream(world, cluster, name, property),
             Self::Message(cluster, stream, place) => {
-                look::message(world, cluster, stream, *place, attribute)
+                lookup::message(world, cluster, stream, *place, attribute)
             }
             Self::Consumer(cluster, stream, name) => {
-                look::consumer(world, (cluster, stream, name), property)
+                lookup::consumer(world, (cluster, stream, name), property)
             }
             Self::Server(cluster, name) => {
-                look::server(world, &format!("{cluster}/{name}"), attribute)
+                lookup::server(world, &format!("{cluster}/{name}"), attribute)
             }
-            Self::App(name) => look::app(world, name, attribute),
+            Self::App(name) => lookup::app(world, name, attribute),
             Self::Key(cluster, name, key) => bucket::key(world, (cluster, name, key), attribute),
             Self::Store(cluster, name) => bucket::store(world, cluster, name, attribute),
             Self::Object(cluster, store, name) => {
@@ -188,7 +188,7 @@ impl Thing {
     }
 }
 
-impl Place {
+impl MessagePosition {
     fn parse(text: &str) -> Result<Self, String> {
         match (text, text.parse()) {
             ("first", _) => Ok(Self::First),
@@ -202,7 +202,7 @@ impl Place {
 
 impl Property {
     /// Parses an attribute of this kind of thing, with its argument.
-    pub(super) fn parse(noun: Noun, words: &[&str]) -> Result<Self, String> {
+    pub(super) fn parse(noun: SelectorKind, words: &[&str]) -> Result<Self, String> {
         let (name, rest) = words.split_first().unwrap_or((&"", &[]));
         let attribute = noun.attribute(name)?;
         match (attribute.argument, rest) {
@@ -214,7 +214,7 @@ impl Property {
     }
 }
 
-impl Noun {
+impl SelectorKind {
     /// Returns the kind of thing with this keyword.
     pub(super) fn named(name: &str) -> Result<Self, String> {
         let found = Self::ALL.iter().find(|(noun, ..)| *noun == name);
@@ -225,7 +225,7 @@ impl Noun {
     }
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for MessagePosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::First => f.write_str("first"),
@@ -236,7 +236,7 @@ impl fmt::Display for Place {
     }
 }
 
-impl fmt::Display for Thing {
+impl fmt::Display for Selector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} ", self.noun().name())?;
         match self {

@@ -10,7 +10,7 @@ use super::Task;
 
 /// The purpose of a program's timer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Alarm {
+pub enum ProgramTimer {
     /// Retry after a failure.
     Again = 1,
     /// Publish the next message.
@@ -23,7 +23,7 @@ pub enum Alarm {
 
 /// The counts of an application's actions since the start; crashes do not reset them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Tally {
+pub struct Counters {
     /// Messages published, each counted once, without retries.
     pub published: u64,
     /// Publishes that the stream acknowledged.
@@ -46,7 +46,7 @@ pub struct Tally {
 
 /// An application's current activity.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Doing {
+pub enum Activity {
     /// It is switched off.
     Off,
     /// It has no connection, is creating its consumer, or waits for a retry.
@@ -88,7 +88,7 @@ pub enum Doing {
 
 /// An important change for an application with a key-value bucket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Turn {
+pub enum KvAppEvent {
     /// It has become the leader.
     Leads,
     /// It is no longer the leader.
@@ -101,7 +101,7 @@ pub enum Turn {
 
 /// The data that an application with a key-value bucket has read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Knowledge<'a> {
+pub struct KvAppData<'a> {
     /// The configuration it has read.
     pub values: &'a BTreeMap<String, String>,
     /// If it leads: the revision of its key, and the time at which that was confirmed.

@@ -9,7 +9,7 @@ use crate::nats::api::Storage;
 use crate::nats::{Subject, hash8};
 use crate::world::{ConsumerReplica, ConsumerView, EventKind, Note, Role, StreamView, World};
 
-use super::entry::Issued;
+use super::entry::IssuedOp;
 use super::facts::{
     ConnectionFacts, ConsumerFacts, Facts, MetaFacts, MetaPeerFacts, ServerFacts, StreamFacts,
 };
@@ -296,7 +296,7 @@ pub(super) fn disconnected(world: &World, process: ProcId, client: &Client) -> O
 pub(super) fn view<'a>(
     world: &'a World,
     process: ProcId,
-    issued: &Issued,
+    issued: &IssuedOp,
     record: &'a OpRecord,
 ) -> OpView<'a> {
     let ended =

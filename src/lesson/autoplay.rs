@@ -7,34 +7,34 @@ use std::sync::Arc;
 use crate::world::{History, KEYFRAME_INTERVAL, TopologyError, World};
 
 use super::model::{Lesson, Part};
-use super::play::{Move, Play, Waiting};
+use super::play::{Playthrough, PollResult, WaitReason};
 
 /// A lesson that plays itself.
 #[derive(Debug, Clone)]
-pub struct Rehearsal {
-    play: Play,
+pub struct Autoplay {
+    play: Playthrough,
     history: History,
     ended: bool,
 }
 
-impl Rehearsal {
+impl Autoplay {
     /// Starts a whole lesson from its beginning.
     ///
     /// # Errors
     /// Why its world is invalid.
     pub fn new(lesson: &Arc<Lesson>) -> Result<Self, TopologyError> {
         let world = World::new(lesson.beginning()?)?;
-        let play = Play::new(Arc::clone(lesson), &world);
+        let play = Playthrough::new(Arc::clone(lesson), &world);
         Ok(Self::from(play, world))
     }
 
     /// Continues a lesson from its current place in a world.
-    pub fn from(play: Play, world: World) -> Self {
+    pub fn from(play: Playthrough, world: World) -> Self {
         Self { play, history: History::new(world, KEYFRAME_INTERVAL), ended: false }
     }
 
     /// Returns the lesson.
-    pub const fn play(&self) -> &Play {
+    pub const fn play(&self) -> &Playthrough {
         &self.play
     }
 
@@ -49,31 +49,31 @@ impl Rehearsal {
     }
 
     /// Returns the next thing the lesson needs.
-    pub fn poll(&mut self) -> Move {
+    pub fn poll(&mut self) -> PollResult {
         self.play.poll(self.history.cursor())
     }
 
     /// Does what the lesson needs: gives inputs, advances the world, predicts, reaches goals, goes on to the
-    /// next beat. False if the lesson cannot continue.
-    pub fn answer(&mut self, wanted: Move) -> bool {
+    /// next step. False if the lesson cannot continue.
+    pub fn answer(&mut self, wanted: PollResult) -> bool {
         let goes_on = match wanted {
-            Move::Give(inputs) => {
+            PollResult::Apply(inputs) => {
                 for input in inputs {
                     self.history.apply_input(input);
                 }
                 true
             }
-            Move::Wait(Waiting::Engine) => self.let_happen(),
-            Move::Wait(Waiting::Choice(item)) => {
+            PollResult::Wait(WaitReason::Engine) => self.let_happen(),
+            PollResult::Wait(WaitReason::Choice(item)) => {
                 let expected = match self.part(item) {
                     Some(Part::Ask(ask)) => ask.expected,
                     _ => 0,
                 };
                 self.play.choose(item, Some(expected))
             }
-            Move::Wait(Waiting::Goal(_)) => self.play.do_it() || self.let_happen(),
-            Move::Wait(Waiting::Next) => self.play.next(self.history.cursor()).is_some(),
-            Move::Wait(Waiting::End | Waiting::Stuck) => false,
+            PollResult::Wait(WaitReason::Goal(_)) => self.play.do_it() || self.let_happen(),
+            PollResult::Wait(WaitReason::Next) => self.play.next(self.history.cursor()).is_some(),
+            PollResult::Wait(WaitReason::End | WaitReason::Stuck) => false,
         };
         self.ended |= !goes_on;
         goes_on
@@ -91,9 +91,9 @@ impl Rehearsal {
         goes_on
     }
 
-    /// Returns the content of an item of the current beat.
+    /// Returns the content of an item of the current step.
     pub fn part(&self, item: usize) -> Option<&Part> {
-        self.play.lesson().item((self.play.beat(), item)).map(|item| &item.part)
+        self.play.lesson().item((self.play.step(), item)).map(|item| &item.part)
     }
 
     /// Advances by one step, or to the time at which the lesson must be polled again.

@@ -3,32 +3,37 @@
 use crate::console::commands::NATS;
 use crate::console::{self, Change};
 use crate::lesson::condition::Condition;
-use crate::lesson::error::{Read, unknown};
-use crate::lesson::model::{Act, Deed};
+use crate::lesson::error::{ParseResult, unknown};
+use crate::lesson::model::{ActionKind, LessonAction};
 use crate::world::Input;
 
 use super::app;
 
 /// Parses a line of a goal's `do`: `run …`, `app …`, `set …`, `fault …` or `until …`.
-pub(super) fn any(number: u32, line: &str) -> Read<Deed> {
+pub(super) fn any(number: u32, line: &str) -> ParseResult<LessonAction> {
     let (kind, rest) = line.split_once(' ').unwrap_or((line, ""));
     of_kind(kind, number, rest.trim(), None)
 }
 
 /// Parses a line of a block of this kind.
-pub(super) fn of_kind(kind: &str, number: u32, line: &str, typist: Option<&str>) -> Read<Deed> {
-    let give = |input| Deed { line: number, act: Act::Give(input) };
+pub(super) fn of_kind(
+    kind: &str,
+    number: u32,
+    line: &str,
+    console_client: Option<&str>,
+) -> ParseResult<LessonAction> {
+    let give = |input| LessonAction { line: number, kind: ActionKind::Input(input) };
     match kind {
-        "run" => typed(number, line, typist),
+        "run" => typed(number, line, console_client),
         "app" => Ok(give(Input::AddClient(app::app(number, line)?))),
         "set" => {
             let (app, knobs) = app::turned(number, line)?;
-            Ok(Deed { line: number, act: Act::Turn { app, knobs } })
+            Ok(LessonAction { line: number, kind: ActionKind::SetKnobs { app, knobs } })
         }
-        "fault" => Ok(Deed { line: number, act: fault(number, line)? }),
+        "fault" => Ok(LessonAction { line: number, kind: fault(number, line)? }),
         "until" => {
             let condition = Condition::parse(line, number).map_err(|why| (number, why))?;
-            Ok(Deed { line: number, act: Act::Await(condition) })
+            Ok(LessonAction { line: number, kind: ActionKind::Await(condition) })
         }
         other => {
             Err((number, unknown("what is done", other, ["run", "app", "set", "fault", "until"])))
@@ -37,7 +42,11 @@ pub(super) fn of_kind(kind: &str, number: u32, line: &str, typist: Option<&str>)
 }
 
 /// Parses a console line. The client is the one that the block names, unless the line names one.
-pub(super) fn typed(number: u32, line: &str, typist: Option<&str>) -> Read<Deed> {
+pub(super) fn typed(
+    number: u32,
+    line: &str,
+    console_client: Option<&str>,
+) -> ParseResult<LessonAction> {
     // The lesson does not wait for a line that ends with &.
     match console::parse(line.strip_suffix(" &").unwrap_or(line)) {
         Err(why) => {
@@ -49,16 +58,16 @@ pub(super) fn typed(number: u32, line: &str, typist: Option<&str>) -> Read<Deed>
     }
     let names_itself = line.split_whitespace().next().is_some_and(|word| word.ends_with('>'))
         || line.contains(" --as");
-    let line = match typist {
-        Some(typist) if !names_itself => format!("{typist}> {line}"),
+    let line = match console_client {
+        Some(console_client) if !names_itself => format!("{console_client}> {line}"),
         _ => line.to_owned(),
     };
-    Ok(Deed { line: number, act: Act::Type(line) })
+    Ok(LessonAction { line: number, kind: ActionKind::Type(line) })
 }
 
 /// Parses `crash us-east/n1`, `crash leader us-east/ORDERS`, `cut A B`, `heal all`, `link A B latency=84ms`.
 /// These are the console's commands, and its parser reads them; flags may be written without dashes.
-fn fault(number: u32, line: &str) -> Read<Act> {
+fn fault(number: u32, line: &str) -> ParseResult<ActionKind> {
     let mut words = line.split_whitespace();
     let group = NATS.sub("fault");
     let verb = words.next();
@@ -84,8 +93,8 @@ fn fault(number: u32, line: &str) -> Read<Act> {
         Err(why) => return Err((number, format!("{line:?}: {why}"))),
     };
     match change {
-        Some(Ok(Change::Give(input))) => Ok(Act::Give(input)),
-        Some(Ok(change)) => Ok(Act::Change(change)),
+        Some(Ok(Change::Input(input))) => Ok(ActionKind::Input(input)),
+        Some(Ok(change)) => Ok(ActionKind::Change(change)),
         Some(Err(why)) => Err((number, format!("{line:?}: {why}"))),
         None => Err((number, format!("{line:?} does nothing"))),
     }

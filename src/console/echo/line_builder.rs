@@ -3,9 +3,9 @@
 use crate::client::Draft;
 
 /// A command line under construction.
-pub(in crate::console) struct Words(pub(in crate::console) String);
+pub(in crate::console) struct LineBuilder(pub(in crate::console) String);
 
-impl Words {
+impl LineBuilder {
     pub(super) fn new() -> Self {
         Self("nats".to_owned())
     }

@@ -1,12 +1,12 @@
 //! Parses the front matter: a lesson's title, and the world it begins in.
 
 use crate::kernel::{LinkSpec, Span};
-use crate::lesson::error::{Read, unknown};
+use crate::lesson::error::{ParseResult, unknown};
 use crate::lesson::model::Lesson;
 use crate::nats::time::parse_duration;
 use crate::world::{ClientSpec, ClusterLink, Role, Topology, scenes};
 
-use super::{Line, app, deed};
+use super::{Line, action, app};
 
 /// A key with the value on its line and the lines indented below it.
 struct Entry<'a> {
@@ -21,8 +21,8 @@ const KEYS: &[&str] = &[
     "latency", "apps", "setup",
 ];
 
-/// Parses the lines between the two `---`. The lesson has no beats yet.
-pub(super) fn read(file: &str, lines: &[Line<'_>]) -> Read<Lesson> {
+/// Parses the lines between the two `---`. The lesson has no steps yet.
+pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
     let entries = entries(lines)?;
     let find = |key: &str| entries.iter().find(|entry| entry.key == key);
     let need = |key: &str| {
@@ -66,7 +66,7 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> Read<Lesson> {
     topology.validate().map_err(|why| (need("topology").map_or(1, |e| e.line), why.to_string()))?;
     let mut setup = Vec::new();
     for line in find("setup").map_or(&[][..], |entry| &entry.below) {
-        setup.push(deed::typed(line.0, line.1.trim(), None)?);
+        setup.push(action::typed(line.0, line.1.trim(), None)?);
     }
     Ok(Lesson {
         file: file.into(),
@@ -77,11 +77,11 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> Read<Lesson> {
         minutes: number("minutes")?,
         topology,
         setup,
-        beats: Vec::new(),
+        steps: Vec::new(),
     })
 }
 
-fn entries<'a>(lines: &[Line<'a>]) -> Read<Vec<Entry<'a>>> {
+fn entries<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Entry<'a>>> {
     let mut entries: Vec<Entry<'a>> = Vec::new();
     for &(number, line) in lines {
         if line.trim().is_empty() {
@@ -107,7 +107,7 @@ fn entries<'a>(lines: &[Line<'a>]) -> Read<Vec<Entry<'a>>> {
 }
 
 /// Parses `key: value`.
-fn pair(number: u32, line: &str) -> Read<(&str, &str)> {
+fn pair(number: u32, line: &str) -> ParseResult<(&str, &str)> {
     match line.trim().split_once(':') {
         Some((key, value)) => Ok((key.trim(), value.trim())),
         None => Err((number, format!("write key: value, not {:?}", line.trim()))),
@@ -115,7 +115,7 @@ fn pair(number: u32, line: &str) -> Read<(&str, &str)> {
 }
 
 /// Parses `whole-picture`: the world of a scene, with everything in it.
-fn scene(entry: &Entry<'_>, topology: Option<&Entry<'_>>) -> Read<Topology> {
+fn scene(entry: &Entry<'_>, topology: Option<&Entry<'_>>) -> ParseResult<Topology> {
     if let Some(topology) = topology {
         return Err((
             topology.line,
@@ -129,7 +129,7 @@ fn scene(entry: &Entry<'_>, topology: Option<&Entry<'_>>) -> Read<Topology> {
 }
 
 /// Parses `us-east: n1 n2 n3`, a line for each cluster.
-fn clusters(entry: &Entry<'_>) -> Read<Topology> {
+fn clusters(entry: &Entry<'_>) -> ParseResult<Topology> {
     let mut topology: Option<Topology> = None;
     for &(number, line) in &entry.below {
         let (name, servers) = pair(number, line)?;
@@ -148,7 +148,7 @@ fn clusters(entry: &Entry<'_>) -> Read<Topology> {
 
 /// Parses `eu-west us-east: 45ms deny-exports=orders.>`, a line for each leaf link: the leaf, its hub, the
 /// latency, and the denied subjects. Each linked cluster gets a JetStream domain of its own name.
-fn links(entry: &Entry<'_>, topology: &mut Topology) -> Read<()> {
+fn links(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
     for &(number, line) in &entry.below {
         let (ends, rest) = pair(number, line)?;
         let told = || (number, format!("write LEAF HUB: 45ms, not {:?}", line.trim()));
@@ -177,7 +177,7 @@ fn links(entry: &Entry<'_>, topology: &mut Topology) -> Read<()> {
 
 /// Parses `us-east: 2ms` for the links between servers, and `us-east apps: 5ms` for those between servers and
 /// apps.
-fn latencies(entry: &Entry<'_>, topology: &mut Topology) -> Read<()> {
+fn latencies(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
     for &(number, line) in &entry.below {
         let (who, value) = pair(number, line)?;
         let span = parse_duration(value).map(Span).ok_or_else(|| {
@@ -198,7 +198,7 @@ fn latencies(entry: &Entry<'_>, topology: &mut Topology) -> Read<()> {
 }
 
 /// Parses `checkout: us-east/n1 publisher subject=orders.new`, a line for each app.
-fn apps(entry: &Entry<'_>, topology: &mut Topology) -> Read<()> {
+fn apps(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
     for &(number, line) in &entry.below {
         let (name, rest) = pair(number, line)?;
         topology.clients.push(app::app(number, &format!("{name} {rest}"))?);
