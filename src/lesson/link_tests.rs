@@ -109,13 +109,13 @@ fn the_old_links_have_every_kind_of_input() {
     assert_covered!(select!(calls, Call::Answer { answer, .. } => answer) =>
         Answer::Ack | Answer::Nak { .. } | Answer::Term { .. } | Answer::InProgress);
     {
-        use kv::Act::*;
+        use kv::OpKind::*;
         assert_covered!(select!(calls, Call::Kv(op) => op.act) =>
             Add | Edit | Remove | Status | Buckets | Put | Get | Create | Update | Delete | Purge
             | PurgeDeletes | Keys | Entries | History | Watch);
     }
     {
-        use object::Act::*;
+        use object::OpKind::*;
         assert_covered!(select!(calls, Call::Object(op) => op.act) =>
             Add | Remove | Status | Seal | Put | Get | Info | List | Watch | Delete | Update | Link);
     }
