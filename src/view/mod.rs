@@ -5,64 +5,26 @@
 //! touches a browser, so all of it is tested natively. Floats are fine in this layer: nothing computed here
 //! ever flows back into the engine.
 //!
-//! Reading order: `class`, `palette`, `entity`, `frame` (the data to draw), `command` (the commands),
-//! `filter`, `track` (steps), `cast` and `say` (names and sentences), `caption`, `wire`, `why`, `layout`,
-//! `stage`, `motion`, `axis`, `diagram`, `inspect`, `code`, `a11y`, `pace`, `player`.
+//! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
+//! `events`, `layout`, `actions`, `caption`, `stage`, `diagram`, `inspect`, `lesson_panel`, `player`.
 
-pub mod a11y;
-mod add_app;
-pub mod axis;
-pub mod bucket;
+pub mod actions;
+pub mod base;
 pub mod caption;
-pub mod cast;
-pub mod causes;
-pub mod class;
-pub mod code;
-pub mod command;
-pub mod content;
-pub mod cutting;
 pub mod diagram;
-mod dial;
-mod doing;
-pub mod entity;
-mod events;
-pub mod faults;
-pub mod files;
-pub mod filter;
-pub mod flow;
-pub mod frame;
+pub mod events;
 pub mod inspect;
-mod lanes;
 mod layout;
-pub mod lesson;
 mod lesson_panel;
-mod milestone;
-pub mod motion;
-pub mod offers;
-mod pace;
-pub mod palette;
-mod partition;
+pub mod model;
 pub mod player;
-mod press;
-mod related;
-mod rings;
-pub mod room;
-mod route;
-pub mod say;
-mod selected;
+pub mod query;
 pub mod stage;
-pub mod text;
-pub mod traced;
-mod track;
-mod tune;
-pub mod until;
-pub mod why;
-pub mod wire;
 
-pub use class::{Class, Shape};
-pub use command::{LessonCommand, PlayerCommand};
-pub use entity::Entity;
-pub use frame::{Frame, LayoutHints, Pace};
-pub use lesson::LessonView;
-pub use palette::Token;
+pub use base::entity::Entity;
+pub use base::palette::Token;
+pub use base::traffic_class::{Class, Shape};
+pub use model::lesson::LessonView;
+pub use model::{Frame, LayoutHints, Pace};
+pub use player::command::{LessonCommand, PlayerCommand};
 pub use player::{LONGEST_WAIT_MS, Pacing, Player, Wait, is_talk, pacing};

@@ -2,9 +2,10 @@
 
 use windtunnel::kernel::{EventKind, Span};
 use windtunnel::server::Frame;
-use windtunnel::view::cast::Cast;
-use windtunnel::view::frame::LinkKind;
-use windtunnel::view::{Entity, LayoutHints, Player, PlayerCommand, caption, inspect, wire};
+use windtunnel::view::base::names::Cast;
+use windtunnel::view::events::wire;
+use windtunnel::view::model::LinkKind;
+use windtunnel::view::{Entity, LayoutHints, Player, PlayerCommand, caption, inspect};
 use windtunnel::world::faults::CUT;
 use windtunnel::world::{History, Input, World, scenes};
 

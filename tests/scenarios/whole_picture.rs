@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use windtunnel::client::Outcome;
 use windtunnel::kernel::Span;
-use windtunnel::view::frame::LinkKind;
+use windtunnel::view::model::LinkKind;
 use windtunnel::view::{LayoutHints, Player, PlayerCommand};
 use windtunnel::world::faults::CRASH;
 use windtunnel::world::{World, scenes};

@@ -3,13 +3,13 @@
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use crate::view::cutting;
-use crate::view::frame::{Point, Stage as Picture};
+use crate::view::actions::cut;
+use crate::view::model::{Point, Stage as Picture};
 use crate::world::Input;
 use crate::world::faults::partition;
 
-use super::super::engine::Ctx;
-use super::super::tools::Tools;
+use crate::app::state::handle::Ctx;
+use crate::app::state::overlays::Tools;
 
 /// The line that is being drawn, if there is one.
 pub(super) type Line = RwSignal<Option<(Point, Point)>>;
@@ -52,7 +52,7 @@ pub(super) fn go_on(event: &web_sys::PointerEvent, line: Line, picture: &Picture
 pub(super) fn end(ctx: Ctx, tools: Tools, line: Line, picture: &Picture) {
     let Some((from, to)) = line.get_untracked() else { return };
     line.set(None);
-    if let Some(sides) = cutting::sides(picture, from, to) {
+    if let Some(sides) = cut::sides(picture, from, to) {
         tools.cutting.set(false);
         ctx.act(Input::Fault(partition(&sides, tools.silent.get_untracked())));
     }

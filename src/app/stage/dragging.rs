@@ -5,12 +5,12 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use crate::view::Entity;
-use crate::view::frame::{Point, Stage as Picture};
+use crate::view::model::{Point, Stage as Picture};
 
-use super::super::engine::Ctx;
-use super::super::entity_id::entity_of;
-use super::super::tools::Tools;
 use super::cut::{Line, place};
+use crate::app::browser::entity_id::entity_of;
+use crate::app::state::handle::Ctx;
+use crate::app::state::overlays::Tools;
 
 /// The distance from which a press is a drag and no click.
 const LEAST: f64 = 14.0;

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use crate::app::engine::Ctx;
-use crate::app::entity_id::entity_of;
+use crate::app::browser::entity_id::entity_of;
+use crate::app::state::handle::Ctx;
 
 /// The state of a drag.
 #[derive(Clone, Copy)]

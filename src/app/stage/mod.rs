@@ -8,23 +8,26 @@ mod cut;
 mod dragging;
 mod dropping;
 mod focus;
+pub(crate) mod legend;
+pub(crate) mod live_region;
 mod motion;
+pub(crate) mod play_area;
 mod topology;
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use crate::view::frame::{Rect, Stage as Picture};
-use crate::view::text::{px, rounded};
+use crate::view::base::format::{px, rounded};
+use crate::view::model::{Rect, Stage as Picture};
 use crate::view::{Entity, PlayerCommand, Shape as Form};
 
-use super::drawing::{Drawing, Shape};
-use super::engine::Ctx;
-use super::entity_id::{entity_of, id_of};
+use super::actions::link_sliders::StageTuner;
+use super::browser::entity_id::{entity_of, id_of};
 use super::erased::{Memo, reactive_attr, reactive_view, view};
-use super::measure::is_narrow;
-use super::tools::Tools;
-use super::tuner::StageTuner;
+use super::state::handle::Ctx;
+use super::state::overlays::Tools;
+use super::state::viewport::is_narrow;
+use super::widgets::svg::{Drawing, Shape};
 use dropping::Dropping;
 
 /// Returns a group that stands for a thing: it stays the same element, and a click on it finds the thing.

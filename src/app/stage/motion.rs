@@ -1,12 +1,12 @@
 //! Moving things: frames in flight, and arrivals that just happened.
 
-use crate::view::frame::{Motion, Packet, Point, Pulse, Rect, Ring, Running};
-use crate::view::text::{px, rounded};
+use crate::view::base::format::{px, rounded};
+use crate::view::model::{Motion, Packet, Point, Pulse, Rect, Ring, Running};
 use crate::view::{Entity, Shape as Form};
 
-use super::super::drawing::{Shape, classes};
-use super::super::entity_id::id_of;
 use super::{lasting, shape_path};
+use crate::app::browser::entity_id::id_of;
+use crate::app::widgets::svg::{Shape, classes};
 
 /// Draws the moving layer.
 pub(crate) fn motion(motion: &Motion) -> Vec<Shape> {

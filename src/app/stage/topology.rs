@@ -4,18 +4,18 @@
 //! beside it is only for the eye.
 
 use crate::view::Entity;
-use crate::view::flow::FlowState;
-use crate::view::frame::{
+use crate::view::base::format::{px, rounded};
+use crate::view::base::palette::Token;
+use crate::view::model::{
     AppPill, Card, Cell, CellKind, ClusterPanel, ConsumerMark, FlowLine, Health, Line, LinkKind,
     LinkLine, LinkState, Pill, Point, Rect, ServerHex, Stage, Tape, UpState, ViewSwitch, WorkRing,
 };
-use crate::view::palette::Token;
-use crate::view::text::{px, rounded};
+use crate::view::query::flow::FlowState;
 
-use super::super::drawing::{Shape, classes};
-use super::super::entity_id::id_of;
-use super::super::icon::Icon;
 use super::lasting;
+use crate::app::browser::entity_id::id_of;
+use crate::app::widgets::icon::Icon;
+use crate::app::widgets::svg::{Shape, classes};
 
 /// Draws the topology, lowest layer first. Tab reaches the part with the id `here`; files are dragged over
 /// the one with the id `over`.

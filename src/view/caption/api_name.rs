@@ -1,6 +1,6 @@
 //! Readable names for the subjects of the JetStream API.
 
-use crate::view::class::is_api;
+use crate::view::base::traffic_class::is_api;
 
 /// Returns the readable name of an API subject: `$JS.API.STREAM.INFO.ORDERS` becomes `STREAM.INFO
 /// ORDERS`.

@@ -7,11 +7,12 @@ use crate::client::kv::Operation;
 use crate::client::object::ObjectInfo;
 use crate::kernel::ProcId;
 use crate::nats::{LAST_SUBJECT_SEQUENCE, Message};
-use crate::view::bucket::{self as told, Loss};
-use crate::view::cast::Cast;
-use crate::view::content;
-use crate::view::say::Say;
-use crate::view::text::{count, size};
+use crate::view::base::format::{count, size};
+use crate::view::base::names::Cast;
+use crate::view::model::caption_builder::Say;
+use crate::view::query::bucket as told;
+use crate::view::query::bucket::Loss;
+use crate::view::query::stream_content;
 use crate::world::Event;
 use crate::world::bucket::{Place, Revision};
 
@@ -87,7 +88,7 @@ pub(super) fn stored(
     let name = place.text();
     let cluster = cast.world().cluster_of(server).unwrap_or(0);
     let view = cast.world().stream(cluster, stream);
-    let message = view.as_ref().and_then(|view| content::get(view.best()?.stream, seq));
+    let message = view.as_ref().and_then(|view| stream_content::get(view.best()?.stream, seq));
     match &place {
         Place::Key { .. } => {
             let say = say.text(": ").code(&name);

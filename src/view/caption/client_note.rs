@@ -6,12 +6,12 @@ use crate::console::TRACES;
 use crate::kernel::{CloseReason, EventKind, ProcId};
 use crate::nats::api::{ApiError, PubAck};
 use crate::nats::json;
-use crate::view::cast::Cast;
-use crate::view::class::{Class, is_error};
-use crate::view::frame::Caption;
-use crate::view::say::Say;
-use crate::view::text::{brief, count};
-use crate::view::traced;
+use crate::view::base::format::{brief, count};
+use crate::view::base::names::Cast;
+use crate::view::base::traffic_class::{Class, is_error};
+use crate::view::events::traced;
+use crate::view::model::Caption;
+use crate::view::model::caption_builder::Say;
 use crate::world::{Event, Note};
 
 use super::before;

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use crate::kernel::{ProcId, Span};
 use crate::server::{ConsumerNote, Delivery, Redelivery};
-use crate::view::cast::Cast;
-use crate::view::class::Class;
-use crate::view::say::{Say, inbox};
-use crate::view::text::{brief, count};
+use crate::view::base::format::{brief, count};
+use crate::view::base::names::Cast;
+use crate::view::base::traffic_class::Class;
+use crate::view::model::caption_builder::{Say, inbox};
 
 /// The subject of a sentence: a consumer and the server it is on.
 #[derive(Debug, Clone, Copy)]

@@ -7,9 +7,9 @@ use crate::nats::Message;
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{Account, LeafOp, RaftFrame, RouteOp};
 use crate::view::Entity;
-use crate::view::cast::Cast;
-use crate::view::class::is_api;
-use crate::view::say::{Say, inbox};
+use crate::view::base::names::Cast;
+use crate::view::base::traffic_class::is_api;
+use crate::view::model::caption_builder::{Say, inbox};
 
 use super::api_name::api_name;
 use super::bucket;

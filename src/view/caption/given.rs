@@ -1,7 +1,7 @@
 //! Short descriptions of inputs, for the list of branches and for the actions of a lesson.
 
 use crate::client::behaviour::describe_changes;
-use crate::view::say::Say;
+use crate::view::model::caption_builder::Say;
 use crate::world::Input;
 
 use super::describe_call;

@@ -7,10 +7,10 @@ use crate::console::capitalized;
 use crate::jetstream::raft::ElectionBias;
 use crate::kernel::{CloseReason, EventKind, Loss, ProcId, Trap};
 use crate::server::{Condition, Record};
-use crate::view::cast::Cast;
-use crate::view::frame::Caption;
-use crate::view::say::{Say, inbox};
-use crate::view::text::{count, link_properties};
+use crate::view::base::format::{count, link_properties};
+use crate::view::base::names::Cast;
+use crate::view::model::Caption;
+use crate::view::model::caption_builder::{Say, inbox};
 use crate::world::bucket::Place;
 use crate::world::{Event, Fault, NodeInput};
 

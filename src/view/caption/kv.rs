@@ -2,9 +2,9 @@
 
 use crate::client::KvAppEvent;
 use crate::client::kv::{KvError, KvResult, Op, OpKind, Operation};
-use crate::view::class::Class;
-use crate::view::say::Say;
-use crate::view::text::{count, list};
+use crate::view::base::format::{count, list};
+use crate::view::base::traffic_class::Class;
+use crate::view::model::caption_builder::Say;
 
 /// Adds the description of a call, to follow the client's name: " puts db.host = localhost into bucket
 /// config".

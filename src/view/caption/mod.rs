@@ -3,8 +3,10 @@
 //! [`event`] describes a single event; [`hop`] picks the most important event of a step and describes it
 //! together with the others.
 
+pub mod a11y;
 mod api_name;
 mod bucket;
+pub mod cause_chain;
 mod client_note;
 pub mod consumer;
 mod frames;
@@ -27,11 +29,11 @@ use crate::server;
 use crate::world::bucket::Kind;
 use crate::world::{Event, Note};
 
-use super::cast::Cast;
-use super::events;
-use super::frame::Caption;
-use super::say::Say;
-use super::track::Hop;
+use super::base::names::Cast;
+use super::events::kinds;
+use super::events::step_index::Hop;
+use super::model::Caption;
+use super::model::caption_builder::Say;
 
 pub use api_name::api_name;
 pub use given::describe_input;
@@ -75,7 +77,7 @@ pub fn hop(cast: Cast<'_>, hop: &Hop) -> Caption {
     let step = Step { cast, first: hop.first, end: hop.end };
     let mut best: Option<(u8, &Event)> = None;
     for event in step.events() {
-        let weight = events::of(event).weight;
+        let weight = kinds::of(event).weight;
         // Of equals the first: the later ones follow from it.
         if weight > best.map_or(0, |(weight, _)| weight) {
             best = Some((weight, event));

@@ -2,12 +2,12 @@
 
 use crate::kernel::{EventKind, ProcId};
 use crate::server::{self, Frame, LeafOp, Removal, RouteOp};
-use crate::view::cast::{Cast, GroupOf};
-use crate::view::class::Class;
-use crate::view::frame::Caption;
-use crate::view::say::Say;
-use crate::view::text::count;
-use crate::view::traced::Part;
+use crate::view::base::format::count;
+use crate::view::base::names::{Cast, GroupOf};
+use crate::view::base::traffic_class::Class;
+use crate::view::events::traced::Part;
+use crate::view::model::Caption;
+use crate::view::model::caption_builder::Say;
 use crate::world::{Event, Note};
 
 use super::bucket;

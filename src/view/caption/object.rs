@@ -2,9 +2,9 @@
 
 use crate::client::Upload;
 use crate::client::object::{Content, ObjectError, ObjectResult, Op, OpKind};
-use crate::view::class::Class;
-use crate::view::say::Say;
-use crate::view::text::{count, size};
+use crate::view::base::format::{count, size};
+use crate::view::base::traffic_class::Class;
+use crate::view::model::caption_builder::Say;
 
 /// Adds the description of a call, to follow the client's name: " puts logo.png into store assets".
 pub(super) fn describe(say: Say, op: &Op) -> Say {

@@ -6,8 +6,8 @@ use crate::nats::api::{ApiError, PubAck};
 use crate::nats::protocol::ServerOp;
 use crate::nats::{Message, json};
 use crate::server::Frame;
-use crate::view::class::{Class, TRACE, is_error};
-use crate::view::say::Say;
+use crate::view::base::traffic_class::{Class, TRACE, is_error};
+use crate::view::model::caption_builder::Say;
 
 /// The kind of a message to a reply inbox.
 pub(super) enum Reply {

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use crate::jetstream::sourcing::Kind;
 use crate::kernel::ProcId;
 use crate::server::SourcingNote;
-use crate::view::cast::Cast;
-use crate::view::class::Class;
-use crate::view::say::Say;
+use crate::view::base::names::Cast;
+use crate::view::base::traffic_class::Class;
+use crate::view::model::caption_builder::Say;
 
 /// The subject of a sentence: a mirror or a stream with sources, the server it is on, and the origin.
 #[derive(Debug, Clone, Copy)]

@@ -11,9 +11,9 @@ use crate::kernel::ProcId;
 use crate::nats::protocol::ServerOp;
 use crate::nats::{Headers, Message};
 use crate::server::{Frame, META, RaftFrame, RouteOp};
-use crate::view::cast::Cast;
-use crate::view::events::went_wrong;
-use crate::view::say::Say;
+use crate::view::base::names::Cast;
+use crate::view::events::kinds::went_wrong;
+use crate::view::model::caption_builder::Say;
 use crate::world::World;
 use crate::world::scenes::two_regions;
 

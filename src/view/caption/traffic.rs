@@ -4,10 +4,10 @@ use crate::jetstream::raft;
 use crate::kernel::{DropReason, EventId, EventKind, ProcId, ProcState};
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{Account, Frame, LeafOp, RouteOp};
-use crate::view::cast::Cast;
-use crate::view::class::Class;
-use crate::view::frame::Caption;
-use crate::view::say::Say;
+use crate::view::base::names::Cast;
+use crate::view::base::traffic_class::Class;
+use crate::view::model::Caption;
+use crate::view::model::caption_builder::Say;
 use crate::world::Event;
 
 use super::Step;

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use crate::client::Delivery;
 use crate::kernel::ProcId;
 use crate::nats::{Message, json};
-use crate::view::cast::Cast;
-use crate::view::entity::Entity;
-use crate::view::say::Say;
-use crate::view::text::count;
+use crate::view::base::entity::Entity;
+use crate::view::base::format::count;
+use crate::view::base::names::Cast;
+use crate::view::model::caption_builder::Say;
 
 /// A pull request.
 #[derive(Debug, Clone, PartialEq, Eq)]

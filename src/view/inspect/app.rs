@@ -7,18 +7,18 @@ use crate::client::{Activity, Behaviour, Call, Client, Counters, OpId, OpRecord,
 use crate::kernel::{ProcId, ProcState};
 use crate::nats::api::PubAck;
 use crate::nats::{Message, json};
+use crate::view::actions::buttons::publish_action;
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{age, count, escaped, grouped, short};
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
 use crate::view::caption::{describe_call, kv, object};
-use crate::view::cast::Cast;
-use crate::view::doing;
-use crate::view::entity::Entity;
-use crate::view::events::went_wrong;
-use crate::view::frame::{
+use crate::view::events::kinds::went_wrong;
+use crate::view::model::caption_builder::Say;
+use crate::view::model::{
     Action, ActionKind, Inspection, KnobPanel, KnobRow, Row, Section, Stat, Tab,
 };
-use crate::view::palette::Token;
-use crate::view::press::publish_action;
-use crate::view::say::Say;
-use crate::view::text::{age, count, escaped, grouped, short};
+use crate::view::query::activity;
 use crate::world::{Input, Role};
 
 use super::parts::{
@@ -156,9 +156,9 @@ fn behaviour(cast: Cast<'_>, process: ProcId, client: &Client) -> Option<Tab> {
     let world = cast.world();
     let cluster = world.cluster_of(process).unwrap_or(0);
     let mut sections = Vec::new();
-    if let Some(words) = doing::words(client) {
+    if let Some(words) = activity::words(client) {
         let mut list = vec![fact("now", words)];
-        for (task, how) in doing::in_hand(client, world.now()) {
+        for (task, how) in activity::in_hand(client, world.now()) {
             let entity =
                 Entity::Message { cluster, stream: Arc::clone(&task.stream), seq: task.seq };
             let name = format!("message {}", task.seq);

@@ -1,13 +1,14 @@
 //! A key-value bucket: its keys with their revisions, its watchers, and the refused updates.
 
 use crate::client::kv::Operation;
-use crate::view::bucket::{self as told, Loss};
-use crate::view::cast::Cast;
-use crate::view::content::{self, Stream};
-use crate::view::entity::Entity;
-use crate::view::frame::{CellKind, Holding, HoldingCell, Row, Section, Stat};
-use crate::view::palette::Token;
-use crate::view::text::{age, brief, escaped, grouped, size, time_left};
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{age, brief, escaped, grouped, size, time_left};
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::model::{CellKind, Holding, HoldingCell, Row, Section, Stat};
+use crate::view::query::bucket as told;
+use crate::view::query::bucket::Loss;
+use crate::view::query::stream_content::{self, Stream};
 use crate::world::bucket::{Bucket, Key};
 use crate::world::{Replica, StreamView};
 
@@ -18,7 +19,7 @@ use super::parts::{badge, row, stat, table};
 const VALUE: usize = 200;
 
 pub(super) fn stats(stream: &Stream) -> Vec<Stat> {
-    let (bucket, state) = (Bucket::of(stream), content::state(stream));
+    let (bucket, state) = (Bucket::of(stream), stream_content::state(stream));
     vec![
         stat("keys", bucket.live()),
         // As the API counts values: with history and markers.

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::view::cast::Cast;
-use crate::view::content;
-use crate::view::entity::Entity;
-use crate::view::frame::{Inspection, Row, Tab};
-use crate::view::palette::Token;
-use crate::view::text::grouped;
+use crate::view::base::entity::Entity;
+use crate::view::base::format::grouped;
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::model::{Inspection, Row, Tab};
+use crate::view::query::stream_content;
 
 use super::parts::{fact, facts, row, stat, table};
 
@@ -30,7 +30,7 @@ pub(super) fn inspect(cast: Cast<'_>, index: usize) -> Option<Inspection> {
         })
         .collect();
     let rows = streams.iter().map(|stream| {
-        let best = stream.best().map(|best| content::state(best.stream));
+        let best = stream.best().map(|best| stream_content::state(best.stream));
         Row {
             entity: Some(Entity::Stream { cluster: index, name: Arc::clone(stream.name) }),
             tone: stream.leader().is_none().then_some(Token::Fault),

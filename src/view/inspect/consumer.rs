@@ -6,12 +6,12 @@ use std::sync::Arc;
 use crate::kernel::{ProcState, Time};
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo};
 use crate::nats::json::to_value;
-use crate::view::cast::Cast;
-use crate::view::content::{self, Stream};
-use crate::view::entity::Entity;
-use crate::view::frame::{Badge, Inspection, Row, Section, StripCell, StripState, Tab};
-use crate::view::palette::Token;
-use crate::view::text::{age, count, grouped};
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{age, count, grouped};
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::model::{Badge, Inspection, Row, Section, StripCell, StripState, Tab};
+use crate::view::query::stream_content::{self, Stream};
 use crate::world::{ConsumerReplica, ConsumerView};
 
 use super::parts::{
@@ -102,10 +102,10 @@ fn strip(
     let content: Option<&Stream> = owner.as_ref().and_then(|s| s.best()).map(|best| best.stream);
     let pending: Vec<_> = best.consumer.pending().collect();
     let next = best.consumer.next_sequence();
-    let last = content.map_or(0, content::last_seq);
+    let last = content.map_or(0, stream_content::last_seq);
     let from = last.saturating_add(1).saturating_sub(STRIP).max(1);
     let cells = (from..=last).filter_map(|seq| {
-        let message = content::get(content?, seq)?;
+        let message = stream_content::get(content?, seq)?;
         let state = match pending.iter().find(|pending| pending.sseq == seq) {
             Some(pending) if pending.queued => StripState::Again,
             Some(_) => StripState::Out,
@@ -171,7 +171,7 @@ fn out(cast: Cast<'_>, cluster: usize, stream: &Arc<str>, view: &ConsumerView<'_
     let owner = cast.world().stream(cluster, stream);
     let content = owner.as_ref().and_then(|s| s.best()).map(|best| best.stream);
     let rows = view.pending().into_iter().map(|pending| {
-        let message = content.and_then(|stream| content::get(stream, pending.sseq));
+        let message = content.and_then(|stream| stream_content::get(stream, pending.sseq));
         let late = pending.queued;
         Row {
             entity: Some(Entity::Message {

@@ -3,16 +3,16 @@
 use crate::kernel::{EventId, EventKind, ProcId, Time};
 use crate::nats::Message;
 use crate::server::Frame;
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{age, escaped, seconds, size};
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::base::traffic_class::Class;
 use crate::view::caption;
-use crate::view::cast::Cast;
-use crate::view::class::Class;
-use crate::view::entity::Entity;
-use crate::view::events;
-use crate::view::frame::{Fact, Inspection, Section, Tab};
-use crate::view::palette::Token;
-use crate::view::text::{age, escaped, seconds, size};
-use crate::view::why::why;
-use crate::view::wire::wire_text;
+use crate::view::caption::cause_chain::why;
+use crate::view::events::kinds;
+use crate::view::events::wire::wire_text;
+use crate::view::model::{Fact, Inspection, Section, Tab};
 use crate::world::Event;
 
 use super::parts::{badge, fact, fact_of, facts, row, stat, table};
@@ -50,7 +50,7 @@ pub(super) fn inspect(cast: Cast<'_>, id: EventId) -> Option<Inspection> {
         kind: if sending.is_some() { "packet" } else { "event" },
         title: title(cast, event, class),
         place: format!("at {}", seconds(event.at, true)),
-        badges: vec![badge(class.map_or(events::of(event).name, Class::label), tone)],
+        badges: vec![badge(class.map_or(kinds::of(event).name, Class::label), tone)],
         shown_as: None,
         stats,
         tabs,
@@ -69,7 +69,7 @@ fn title(cast: Cast<'_>, event: &Event, class: Option<Class>) -> String {
     if let (Some(frame), Some(class @ (Class::Ack | Class::Rejection | Class::ControlReply))) =
         (frame, class)
     {
-        return match (class, crate::view::motion::tag(frame, class)) {
+        return match (class, crate::view::stage::motion::tag(frame, class)) {
             (Class::Rejection, Some(tag)) => format!("Answer: {tag}"),
             (Class::Ack, Some(tag)) => format!("Ack, {tag}"),
             (Class::Ack, None) => "Ack".to_owned(),
@@ -78,7 +78,7 @@ fn title(cast: Cast<'_>, event: &Event, class: Option<Class>) -> String {
     }
     match frame.and_then(Frame::message) {
         Some(message) => caption::api_name(&message.subject),
-        None => class.map_or_else(|| events::of(event).name.to_owned(), |c| c.label().to_owned()),
+        None => class.map_or_else(|| kinds::of(event).name.to_owned(), |c| c.label().to_owned()),
     }
 }
 

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use crate::jetstream::sourcing::{Kind, Phase};
 use crate::nats::api::to_json_text;
 use crate::nats::json::to_value;
-use crate::view::cast::Cast;
-use crate::view::content::StoredMessage;
-use crate::view::entity::Entity;
-use crate::view::flow::Flow;
-use crate::view::frame::{Fact, Inspection, Row, Section, Tab};
-use crate::view::palette::Token;
-use crate::view::text::{age, count, escaped, grouped};
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{age, count, escaped, grouped};
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::model::{Fact, Inspection, Row, Section, Tab};
+use crate::view::query::flow::Flow;
+use crate::view::query::stream_content::StoredMessage;
 
 use super::parts::{DATA, badge, fact, fact_of, facts, json, one_line, row, stat, table};
 

@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
-use crate::view::bucket::Watcher;
-use crate::view::cast::Cast;
-use crate::view::entity::Entity;
-use crate::view::frame::{Row, Section};
-use crate::view::palette::Token;
-use crate::view::text::count;
+use crate::view::base::entity::Entity;
+use crate::view::base::format::count;
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::model::{Row, Section};
+use crate::view::query::bucket::Watcher;
 use crate::world::StreamView;
 
 use super::parts::{row, table};

@@ -1,14 +1,14 @@
 //! A link: its properties, its state, and the frames in flight.
 
 use crate::kernel::{EventKind, ProcId, Time};
+use crate::view::base::entity::Entity;
+use crate::view::base::format::loss;
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::base::traffic_class::Class;
 use crate::view::caption;
-use crate::view::cast::Cast;
-use crate::view::class::Class;
-use crate::view::entity::Entity;
-use crate::view::frame::Property;
-use crate::view::frame::{Action, ActionKind, Inspection, Row, Section, Tab};
-use crate::view::palette::Token;
-use crate::view::text::loss;
+use crate::view::model::Property;
+use crate::view::model::{Action, ActionKind, Inspection, Row, Section, Tab};
 use crate::world::Input;
 use crate::world::faults::{BLOCK, CUT};
 

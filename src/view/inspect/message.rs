@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use crate::nats::json;
 use crate::nats::time::rfc3339;
-use crate::view::bucket as told;
-use crate::view::cast::Cast;
-use crate::view::content::{self, is_tombstone};
-use crate::view::entity::Entity;
-use crate::view::frame::{Inspection, Section, Tab};
-use crate::view::palette::Token;
-use crate::view::press::delete_action;
-use crate::view::text::{age, escaped, size};
+use crate::view::actions::buttons::delete_action;
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{age, escaped, size};
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::model::{Inspection, Section, Tab};
+use crate::view::query::bucket as told;
+use crate::view::query::stream_content::{self, is_tombstone};
 use crate::world::bucket::{Place, Revision};
 
 use super::parts::{badge, fact, fact_of, facts, row, stat, table};
@@ -25,7 +25,7 @@ pub(super) fn inspect(
     let world = cast.world();
     let view = world.stream(cluster, stream)?;
     let best = view.best()?;
-    let stored = content::get(best.stream, seq);
+    let stored = stream_content::get(best.stream, seq);
     let owner = Entity::Stream { cluster, name: Arc::clone(stream) };
     let mut list = vec![fact_of("stream", stream, owner), fact("sequence", seq)];
     let mut sections = Vec::new();
@@ -75,19 +75,21 @@ pub(super) fn inspect(
         .replicas
         .iter()
         .map(|replica| {
-            let there = content::get(replica.stream, seq).is_some();
-            let has = if content::is_damaged(replica.stream, seq) { "damaged" } else { "yes" };
-            let yet = if content::last_seq(replica.stream) < seq { "not yet" } else { "no" };
+            let there = stream_content::get(replica.stream, seq).is_some();
+            let has =
+                if stream_content::is_damaged(replica.stream, seq) { "damaged" } else { "yes" };
+            let yet = if stream_content::last_seq(replica.stream) < seq { "not yet" } else { "no" };
             let mut row =
                 row(vec![cast.name(replica.server), if there { has } else { yet }.to_owned()]);
             row.entity = Some(cast.entity(replica.server));
             row
         })
         .collect();
-    if view.replicas.iter().any(|r| content::is_damaged(r.stream, seq)) {
+    if view.replicas.iter().any(|r| stream_content::is_damaged(r.stream, seq)) {
         badges.push(badge("damaged", Token::Fault));
     }
-    let have = view.replicas.iter().filter(|r| content::get(r.stream, seq).is_some()).count();
+    let have =
+        view.replicas.iter().filter(|r| stream_content::get(r.stream, seq).is_some()).count();
     sections.push(table("Replicas", vec!["Server", "Has it"], copies, "No replicas."));
     Some(Inspection {
         entity: Entity::Message { cluster, stream: Arc::clone(stream), seq },

@@ -21,11 +21,11 @@ mod stream;
 use crate::kernel::ProcId;
 use crate::world::World;
 
-use super::cast::Cast;
-use super::entity::Entity;
-use super::faults::words;
-use super::frame::{Inspection, Section};
-use super::palette::Token;
+use super::actions::faults::words;
+use super::base::entity::Entity;
+use super::base::names::Cast;
+use super::base::palette::Token;
+use super::model::{Inspection, Section};
 
 /// The number of rows that a long list shows at first.
 pub const FEW_ROWS: usize = 12;
@@ -100,7 +100,7 @@ fn mark_section(section: &mut Section, old: &Section) {
         (Section::Table { rows, .. }, Section::Table { rows: old, .. }) => {
             for row in rows {
                 // Ages change by themselves; they are in a table's last column, named so.
-                let same = |other: &&super::frame::Row| other.cells.first() == row.cells.first();
+                let same = |other: &&super::model::Row| other.cells.first() == row.cells.first();
                 row.changed = old.iter().find(same).is_none_or(|old| {
                     let inner = row.cells.len().saturating_sub(1);
                     old.cells.get(..inner) != row.cells.get(..inner)

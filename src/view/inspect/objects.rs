@@ -1,12 +1,12 @@
 //! An object store: its objects with their chunks, the servers that have them, and orphaned chunks.
 
-use crate::view::bucket as told;
-use crate::view::cast::Cast;
-use crate::view::content::{self, Stream};
-use crate::view::entity::Entity;
-use crate::view::frame::{CellKind, Fact, Holding, HoldingCell, Section, Stat};
-use crate::view::palette::Token;
-use crate::view::text::{age, count, size};
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{age, count, size};
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::model::{CellKind, Fact, Holding, HoldingCell, Section, Stat};
+use crate::view::query::bucket as told;
+use crate::view::query::stream_content::{self, Stream};
 use crate::world::bucket::{Object, ObjectStore, Upload};
 use crate::world::{Replica, StreamView};
 
@@ -17,7 +17,7 @@ use super::parts::{badge, fact, stat};
 const CHUNKS: usize = 32;
 
 pub(super) fn stats(stream: &Stream) -> Vec<Stat> {
-    let (store, state) = (ObjectStore::of(stream), content::state(stream));
+    let (store, state) = (ObjectStore::of(stream), stream_content::state(stream));
     let chunks: usize = store.objects.iter().map(|object| object.chunks.len()).sum();
     let orphans: usize = store.orphans.iter().map(|upload| upload.chunks.len()).sum();
     vec![
@@ -143,7 +143,7 @@ fn copies(
         return Vec::new();
     }
     let has = |replica: &Replica<'_>, cell: &HoldingCell| match &cell.entity {
-        Entity::Message { seq, .. } => content::get(replica.stream, *seq).is_some(),
+        Entity::Message { seq, .. } => stream_content::get(replica.stream, *seq).is_some(),
         _ => false,
     };
     let row = |replica: &Replica<'_>| {

@@ -1,9 +1,9 @@
 //! A stream's mirror or sources, and the streams that mirror or source it, with their internal consumers.
 
-use crate::view::cast::Cast;
-use crate::view::flow::Flow;
-use crate::view::frame::{Row, Section};
-use crate::view::text::grouped;
+use crate::view::base::format::grouped;
+use crate::view::base::names::Cast;
+use crate::view::model::{Row, Section};
+use crate::view::query::flow::Flow;
 use crate::world::StreamView;
 
 use super::flow::{heard, kept};

@@ -6,10 +6,10 @@ use crate::jetstream::raft::Role;
 use crate::kernel::{ProcId, ProcState, Span};
 use crate::nats::json;
 use crate::server::GroupRaft;
-use crate::view::entity::Entity;
-use crate::view::frame::{Action, ActionKind, Badge, Fact, Row, Section, Stat};
-use crate::view::palette::Token;
-use crate::view::text::brief;
+use crate::view::base::entity::Entity;
+use crate::view::base::format::brief;
+use crate::view::base::palette::Token;
+use crate::view::model::{Action, ActionKind, Badge, Fact, Row, Section, Stat};
 use crate::world::Input;
 use crate::world::faults::{CRASH, PAUSE};
 

@@ -1,8 +1,8 @@
 //! The logs of a Raft group, entry by entry: the entries at each index, and the progress of each member.
 
 use crate::server::GroupRaft;
-use crate::view::frame::{LogMark, LogRow, Section};
-use crate::view::wire::entry_text;
+use crate::view::events::wire::entry_text;
+use crate::view::model::{LogMark, LogRow, Section};
 
 /// Returns the newest entries that any member has, newest first, at most `rows`. Where members have different
 /// entries at one index, which happens after a leader was cut off, each has a row.

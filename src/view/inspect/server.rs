@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use crate::kernel::{ProcId, Span, Time};
 use crate::server::Server;
-use crate::view::cast::{Cast, GroupOf};
-use crate::view::content;
-use crate::view::entity::Entity;
-use crate::view::frame::{Inspection, Row, Section, Tab};
-use crate::view::palette::Token;
-use crate::view::text::{brief, grouped};
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{brief, grouped};
+use crate::view::base::names::{Cast, GroupOf};
+use crate::view::base::palette::Token;
+use crate::view::model::{Inspection, Row, Section, Tab};
+use crate::view::query::stream_content;
 
 use super::parts::{
     badge, fact, fact_of, facts, peer, process_actions, role, row, stat, state_badge, table,
@@ -100,7 +100,7 @@ fn about(cast: Cast<'_>, server: &Server) -> Section {
 fn streams(cast: Cast<'_>, server: &Server, cluster: usize) -> Section {
     let now = cast.world().now();
     let rows = server.streams().map(|(name, hosted)| {
-        let state = content::state(&hosted.stream);
+        let state = stream_content::state(&hosted.stream);
         Row {
             entity: Some(Entity::Stream { cluster, name: Arc::clone(name) }),
             tone: hosted.leading.then_some(Token::Deliver),

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use crate::kernel::ProcState;
 use crate::nats::json::to_value;
-use crate::view::cast::Cast;
-use crate::view::content::{self, is_tombstone};
-use crate::view::entity::Entity;
-use crate::view::frame::{Badge, Inspection, Row, Section, ShownAs, Tab};
-use crate::view::palette::Token;
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{age, count, escaped, grouped, size};
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::model::{Badge, Inspection, Row, Section, ShownAs, Tab};
+use crate::view::query::stream_content::{self, is_tombstone};
 use crate::view::stage::{stream_kind, stream_tone};
-use crate::view::text::{age, count, escaped, grouped, size};
 use crate::world::bucket::Kind;
 use crate::world::{Replica, StreamView};
 
@@ -29,7 +29,7 @@ pub(super) fn inspect(
     let view = cast.world().stream(cluster, name)?;
     let best = view.best()?;
     let config = best.stream.config();
-    let state = content::state(best.stream);
+    let state = stream_content::state(best.stream);
     let kind = Kind::of(config);
     let shown = kind.filter(|_| !plain);
     let (name_of, mut first) = match shown {
@@ -99,7 +99,7 @@ fn badges(view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Badge> {
 
 /// Returns the number of messages that the slowest replica lacks.
 fn most_lag(view: &StreamView<'_>) -> u64 {
-    let last = |replica: &Replica<'_>| content::last_seq(replica.stream);
+    let last = |replica: &Replica<'_>| stream_content::last_seq(replica.stream);
     let most = view.replicas.iter().map(last).max().unwrap_or(0);
     view.replicas.iter().map(|replica| most - last(replica)).max().unwrap_or(0)
 }
@@ -107,7 +107,7 @@ fn most_lag(view: &StreamView<'_>) -> u64 {
 /// Returns the newest messages, newest first.
 fn messages(cast: Cast<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Section {
     let now = cast.world().now();
-    let rows: Vec<Row> = content::newest(best.stream)
+    let rows: Vec<Row> = stream_content::newest(best.stream)
         .take(ROWS)
         .map(|message| Row {
             entity: Some(Entity::Message {
@@ -128,7 +128,7 @@ fn messages(cast: Cast<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sectio
             ])
         })
         .collect();
-    let left = content::state(best.stream).messages.saturating_sub(rows.len() as u64);
+    let left = stream_content::state(best.stream).messages.saturating_sub(rows.len() as u64);
     let columns = vec!["Seq", "Subject", "Data", "Age"];
     let empty = "No messages. Publish one to a subject of this stream.";
     match table("", columns, rows, empty) {
@@ -146,9 +146,9 @@ fn messages(cast: Cast<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sectio
 /// Returns the replicas with their progress.
 fn copies(cast: Cast<'_>, view: &StreamView<'_>) -> Section {
     let leader = view.leader();
-    let most = view.replicas.iter().map(|r| content::last_seq(r.stream)).max().unwrap_or(0);
+    let most = view.replicas.iter().map(|r| stream_content::last_seq(r.stream)).max().unwrap_or(0);
     let rows = view.replicas.iter().map(|replica| {
-        let last = content::last_seq(replica.stream);
+        let last = stream_content::last_seq(replica.stream);
         let leads = Some(replica.server) == leader;
         Row {
             entity: Some(cast.entity(replica.server)),
@@ -163,7 +163,7 @@ fn copies(cast: Cast<'_>, view: &StreamView<'_>) -> Section {
                 }
                 .to_owned(),
                 grouped(last),
-                match (content::damaged(replica.stream), most - last) {
+                match (stream_content::damaged(replica.stream), most - last) {
                     (0, 0) => "up to date".to_owned(),
                     (0, n) => format!("{} behind", grouped(n)),
                     (n, _) => format!("{} damaged", grouped(n)),
@@ -175,7 +175,7 @@ fn copies(cast: Cast<'_>, view: &StreamView<'_>) -> Section {
 }
 
 fn state_facts(cast: Cast<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Section {
-    let state = content::state(best.stream);
+    let state = stream_content::state(best.stream);
     let mut list = vec![
         fact("messages", grouped(state.messages)),
         fact("bytes", size(state.bytes)),

@@ -3,7 +3,7 @@
 use super::*;
 use crate::client::{Answer, Call, Draft};
 use crate::kernel::{EventId, ProcId};
-use crate::view::frame::{LogMark, StripState, Tab};
+use crate::view::model::{LogMark, StripState, Tab};
 use crate::view::{Player, PlayerCommand};
 use crate::world::Input;
 use crate::world::scenes::one_order;

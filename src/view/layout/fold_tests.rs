@@ -2,7 +2,7 @@
 //! folded.
 
 use super::*;
-use crate::view::frame::TextStyle;
+use crate::view::model::TextStyle;
 use std::sync::Arc;
 
 /// The stages of a page of 1440 by 900, of an embedded one of 820 by 560, and of a phone of 390 by 844.

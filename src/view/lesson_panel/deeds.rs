@@ -3,7 +3,7 @@
 use crate::console::{Change, capitalized};
 use crate::lesson::model::{ActionKind, LessonAction};
 use crate::view::caption::describe_input;
-use crate::view::lesson::Doing;
+use crate::view::model::lesson::Doing;
 use crate::world::{Fault, Input};
 
 /// Describes an action to the reader; none for those they need not see.

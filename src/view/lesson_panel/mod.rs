@@ -2,14 +2,14 @@
 
 mod deeds;
 
+use super::base::entity::Entity;
 use crate::lesson::model::{Goal, Panel};
 use crate::lesson::prose::{Block, EntityKind, StyledText, Target};
 use crate::lesson::{ItemState, Part, Playthrough, WaitReason};
 use crate::samples;
-use crate::view::entity::Entity;
 use crate::world::World;
 
-use super::lesson::{
+use super::model::lesson::{
     AskView, ChoiceView, GoalView, LessonItem, LessonView, NextStep, Panels, StepDot, Verdict,
     WordsView,
 };

@@ -1,11 +1,11 @@
 //! Actions: inputs, and the buttons on applications.
 
-use crate::view::add_app::new_app;
-use crate::view::entity::Entity;
+use crate::view::actions::add_app::new_app;
+use crate::view::base::entity::Entity;
 use crate::world::Input;
 
 use super::Player;
-use super::ahead::Until;
+use super::lookahead::Until;
 use super::playback::{Mode, Playback};
 
 impl Player {

@@ -2,7 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "what goes wrong here is to stop the test")]
 
 use super::*;
-use crate::view::frame::{AppPill, Frame, KnobPanel};
+use crate::view::model::{AppPill, Frame, KnobPanel};
 use crate::world::faults::CRASH;
 use crate::world::{Input, scenes};
 

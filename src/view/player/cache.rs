@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use crate::kernel::{BranchId, Time};
 use crate::view::LayoutHints;
-use crate::view::entity::Entity;
-use crate::view::frame::{Caption, Diagram, Faults, Inspection, Stage, WireLine};
-use crate::view::lesson::LessonView;
+use crate::view::base::entity::Entity;
+use crate::view::model::lesson::LessonView;
+use crate::view::model::{Caption, Diagram, Faults, Inspection, Stage, WireLine};
 
 /// The inputs from which a part of the picture was drawn. Equal keys give equal parts.
 #[derive(Debug, Clone, PartialEq)]

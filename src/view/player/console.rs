@@ -10,7 +10,7 @@ use crate::lesson::Playthrough;
 use crate::world::{Input, Note, Role, Topology};
 
 use super::Player;
-use super::ahead::Until;
+use super::lookahead::Until;
 use super::playback::Playback;
 use super::timeline::Timeline;
 

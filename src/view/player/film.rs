@@ -6,10 +6,10 @@
 use std::cmp::Reverse;
 
 use crate::kernel::{Span, Time};
+use crate::view::base::format::brief;
 use crate::view::caption::Story;
-use crate::view::lesson::{FilmView, MomentView};
-use crate::view::text::brief;
-use crate::view::track::Hop;
+use crate::view::events::step_index::Hop;
+use crate::view::model::lesson::{FilmView, MomentView};
 
 /// The duration of the flight that leads to a moment, in screen milliseconds.
 const FLIGHT_MS: f64 = 400.0;

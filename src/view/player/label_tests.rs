@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::*;
 use crate::lesson::Lesson;
-use crate::view::frame::{AppPill, Label, Pill, Rect, Stage};
-use crate::view::lesson::{LessonItem, NextStep};
+use crate::view::model::lesson::{LessonItem, NextStep};
+use crate::view::model::{AppPill, Label, Pill, Rect, Stage};
 use crate::view::{LayoutHints, LessonCommand};
 use crate::world::scenes::one_order;
 

@@ -9,19 +9,19 @@ use crate::lesson::condition::ViewedItem;
 use crate::lesson::link::LessonPlace;
 use crate::lesson::{Lesson, Playthrough, PollResult, Step, WaitReason};
 use crate::view::LessonCommand;
+use crate::view::base::entity::Entity;
 use crate::view::caption::Story;
-use crate::view::entity::Entity;
-use crate::view::lesson::LessonView;
+use crate::view::events::step_index::Hop;
 use crate::view::lesson_panel::panel;
-use crate::view::track::Hop;
+use crate::view::model::lesson::LessonView;
 use crate::world::{TopologyError, World};
 
 use super::Player;
-use super::ahead::Until;
 use super::film::{Film, Spot};
-use super::own_cluster::{Author, Trial};
+use super::idle::is_quiet;
+use super::lookahead::Until;
 use super::playback::{Mode, Playback};
-use super::quiet::is_quiet;
+use super::reference_run::{Author, Trial};
 use super::timeline::Timeline;
 
 /// A lesson that is being played.

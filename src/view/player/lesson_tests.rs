@@ -9,7 +9,7 @@ use crate::lesson::link::{Link, SceneRef};
 use crate::lesson::sample::small_lesson;
 use crate::samples::Language;
 use crate::view::LessonCommand;
-use crate::view::lesson::{LessonItem, LessonView, NextStep, Verdict};
+use crate::view::model::lesson::{LessonItem, LessonView, NextStep, Verdict};
 use crate::world::Input;
 use crate::world::faults::CRASH;
 

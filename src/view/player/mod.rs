@@ -8,17 +8,18 @@
 //! the console for inputs; the [`view_state`] draws. The player itself looks ahead and shows films.
 
 mod act;
-mod ahead;
 mod cache;
+pub mod command;
 mod console;
 mod film;
-mod go;
+mod idle;
 mod lesson;
-mod own_cluster;
+mod lookahead;
+mod navigate;
 mod play;
 mod playback;
 mod present;
-mod quiet;
+mod reference_run;
 mod reload;
 mod replay;
 mod resume;
@@ -34,12 +35,12 @@ mod waits;
 use crate::kernel::{LoggedInput, Span};
 use crate::world::{Input, World};
 
-use super::class::Class;
-use super::command::PlayerCommand;
-use super::entity::Entity;
-use super::frame::Frame;
+use super::actions::buttons;
+use super::base::entity::Entity;
+use super::base::traffic_class::Class;
 use super::inspect::FEW_ROWS;
-use super::press;
+use super::model::Frame;
+use command::PlayerCommand;
 
 use playback::{Goal, Mode, Playback};
 use view_state::ViewState;
@@ -60,7 +61,7 @@ pub struct Player {
     /// The state of the view: what the user has selected, folded and filtered.
     pub view: ViewState,
     /// The state while looking ahead.
-    ahead: Option<ahead::Ahead>,
+    ahead: Option<lookahead::Ahead>,
     /// True if the effects of the action go on after the film.
     goes_on: bool,
     notice: Option<String>,
@@ -169,7 +170,7 @@ impl Player {
             PlayerCommand::Last => playback.seek(u64::MAX),
             PlayerCommand::SetPace(pace) => playback.pace = pace,
             PlayerCommand::Press(process) => {
-                if let Some(input) = press::publish(playback.timeline.world(), process) {
+                if let Some(input) = buttons::publish(playback.timeline.world(), process) {
                     self.act(input);
                 }
             }

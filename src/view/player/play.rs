@@ -2,17 +2,17 @@
 
 use crate::kernel::{Span, Time};
 use crate::view::Pace;
-use crate::view::files;
+use crate::view::base::pace::{DWELL_MS, flow_rate, idle_rate};
+use crate::view::events::step_index::Hop;
 use crate::view::layout::Places;
-use crate::view::motion::{self, Flight};
-use crate::view::pace::{DWELL_MS, flow_rate, idle_rate};
-use crate::view::track::Hop;
+use crate::view::query::files;
+use crate::view::stage::motion::{self, Flight};
 use crate::world::Input;
 
 use super::Player;
-use super::ahead::Until;
+use super::idle::{is_broken, is_quiet, sourcings_are};
+use super::lookahead::Until;
 use super::playback::{Goal, Mode, Playback, Run};
-use super::quiet::{is_broken, is_quiet, sourcings_are};
 use super::sight::{is_out_of_sight, next_in_sight};
 use super::timeline::Timeline;
 

@@ -71,7 +71,7 @@ mod tests {
     use super::*;
     use crate::lesson::sample::{LESSON, small_lesson};
     use crate::view::Entity;
-    use crate::view::lesson::{LessonView, NextStep};
+    use crate::view::model::lesson::{LessonView, NextStep};
 
     fn ask(player: &mut Player, command: LessonCommand) {
         player.command(PlayerCommand::Lesson(command));

@@ -9,7 +9,7 @@ use crate::lesson::{Lesson, PollResult, WaitReason};
 use crate::world::{Input, TopologyError};
 
 use super::Player;
-use super::ahead::Until;
+use super::lookahead::Until;
 use super::playback::Playback;
 
 /// The limit of steps and stops; far more than any lesson has.

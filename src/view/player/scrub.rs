@@ -1,10 +1,10 @@
 //! The transport's data: scrubber, branches, times.
 
 use crate::kernel::BranchId;
+use crate::view::base::format::clock;
 use crate::view::caption::describe_input;
-use crate::view::files;
-use crate::view::frame::{BranchInfo, Bucket, Busy, Milestone, Transport};
-use crate::view::text::clock;
+use crate::view::model::{BranchInfo, Bucket, Busy, Milestone, Transport};
+use crate::view::query::files;
 
 use super::playback::{Goal, Mode, Playback};
 use super::timeline::Timeline;

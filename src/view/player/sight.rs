@@ -1,9 +1,9 @@
 //! Events that can be followed by eye: everything shown, except events inside folded clusters.
 
 use crate::kernel::{EventKind, ProcId, Span, Time};
+use crate::view::events::step_index::Hop;
 use crate::view::layout::Places;
-use crate::view::motion::Flight;
-use crate::view::track::Hop;
+use crate::view::stage::motion::Flight;
 use crate::world::World;
 
 /// Returns whether two processes belong to the same folded cluster.

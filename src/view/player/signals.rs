@@ -1,9 +1,9 @@
 //! Signals about what has just happened: pulses, the length of a skipped stretch, and announcements.
 
 use crate::kernel::{EventId, Span};
-use crate::view::frame::{Announcement, Pulse, Stage};
-use crate::view::motion;
-use crate::view::track::Hop;
+use crate::view::events::step_index::Hop;
+use crate::view::model::{Announcement, Pulse, Stage};
+use crate::view::stage::motion;
 use crate::world::World;
 
 use super::timeline::Timeline;

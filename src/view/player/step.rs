@@ -4,14 +4,14 @@
 use std::collections::BTreeSet;
 
 use crate::kernel::EventId;
+use crate::view::base::names::Cast;
 use crate::view::caption;
-use crate::view::cast::Cast;
-use crate::view::causes::causes;
-use crate::view::track::Hop;
+use crate::view::events::step_index::Hop;
+use crate::view::query::causes::causes;
 
 use super::Player;
-use super::ahead::Until;
 use super::film::{Scene, Spot};
+use super::lookahead::Until;
 use super::timeline::Timeline;
 
 impl Player {

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::client::Activity;
-use crate::view::content;
+use crate::view::query::stream_content;
 use crate::world::faults::{CRASH, LOSE_ACK, PAUSE};
 use crate::world::scenes::{config_bucket, one_order, two_regions, work_queue};
 use crate::world::{Topology, faults};
@@ -228,7 +228,7 @@ fn three_clicks_lead_to_a_duplicate_after_a_timeout() {
         let app = player.world().client(player.world().process("publisher-1").unwrap()).unwrap();
         let published = app.program().unwrap().counters().published;
         let stream = player.world().stream(0, "ORDERS").unwrap();
-        let messages = content::state(stream.best().unwrap().stream).messages;
+        let messages = stream_content::state(stream.best().unwrap().stream).messages;
         assert_eq!(messages - published, duplicates, "message IDs: {ids}");
     }
 }

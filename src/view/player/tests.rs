@@ -3,8 +3,8 @@
 use super::signals::ANNOUNCE_MS;
 use super::*;
 use crate::kernel::{BranchId, EventId, EventKind};
-use crate::view::frame::{ArrowState, Rect, Section};
 use crate::view::inspect::inspect;
+use crate::view::model::{ArrowState, Rect, Section};
 use crate::world::faults::CRASH;
 use crate::world::scenes::{one_order, two_regions, whole_picture};
 
@@ -48,7 +48,7 @@ fn settle(player: &mut Player) {
 fn messages(player: &Player) -> u64 {
     let world = player.world();
     let stream = world.stream(0, "ORDERS").unwrap();
-    crate::view::content::state(stream.best().unwrap().stream).messages
+    crate::view::query::stream_content::state(stream.best().unwrap().stream).messages
 }
 
 #[test]
@@ -223,7 +223,7 @@ fn a_killed_leader_is_told_and_drawn() {
     assert!(captions.iter().any(|caption| caption.contains("has a majority")), "{captions:#?}");
     let frame = player.frame();
     let dead = frame.stage.servers.iter().find(|hex| hex.process == leader).unwrap();
-    assert_eq!(dead.state, crate::view::frame::UpState::Down);
+    assert_eq!(dead.state, crate::view::model::UpState::Down);
     assert!(!dead.crowned && frame.stage.servers.iter().any(|hex| hex.crowned));
     let lane = frame.diagram.lanes.iter().find(|lane| lane.process == Some(leader)).unwrap();
     assert_eq!(lane.down.len(), 1);
@@ -373,12 +373,12 @@ fn every_event_has_a_sentence_and_a_reason() {
     press(&mut player);
     hop_to_end(&mut player);
     let world = player.world();
-    let cast = crate::view::cast::Cast::new(world);
+    let cast = crate::view::base::names::Cast::new(world);
     for event in world.sim().trace().iter() {
         let text = crate::view::caption::event(cast, event).text();
         assert!(text.len() > 8 && !text.contains("Something"), "{text:?} for {event:?}");
         if !matches!(event.kind, EventKind::Input(_) | EventKind::Started | EventKind::Timer(_)) {
-            assert!(crate::view::causes::causes(cast, event.id).count() > 1, "{event:?}");
+            assert!(crate::view::query::causes::causes(cast, event.id).count() > 1, "{event:?}");
         }
     }
 }

@@ -3,8 +3,8 @@
 use crate::client::Note as ClientNote;
 use crate::console::{LineHistory, Session};
 use crate::kernel::{BranchId, EventKind, LoggedInput};
-use crate::view::filter::Filter;
-use crate::view::track::{Hop, Track};
+use crate::view::events::filter::Filter;
+use crate::view::events::step_index::{Hop, Track};
 use crate::world::{History, Input, KEYFRAME_INTERVAL, Note, World};
 
 use super::film::{Film, Spot};

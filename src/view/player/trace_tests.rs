@@ -1,7 +1,7 @@
 //! A message traced at the console is followed on the stage: its path is highlighted and described.
 
 use super::*;
-use crate::view::frame::Stage;
+use crate::view::model::Stage;
 use crate::world::scenes::one_order;
 
 /// Returns the highlighted links, streams and apps.

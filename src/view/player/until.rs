@@ -2,7 +2,7 @@
 
 use crate::kernel::{EventId, EventKind, Span};
 use crate::lesson::condition::{Condition, Context, Query};
-use crate::view::until::suggestions;
+use crate::view::actions::run_until::suggestions;
 use crate::world::World;
 
 use super::Player;

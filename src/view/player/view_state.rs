@@ -3,28 +3,28 @@
 use std::sync::Arc;
 
 use crate::kernel::Time;
+use crate::view::actions::faults;
+use crate::view::actions::link_sliders;
+use crate::view::base::entity::Entity;
+use crate::view::base::names::Cast;
+use crate::view::base::traffic_class::Class;
 use crate::view::caption;
-use crate::view::cast::Cast;
-use crate::view::class::Class;
+use crate::view::diagram::lanes::Folds;
 use crate::view::diagram::{self, Scene};
-use crate::view::entity::Entity;
-use crate::view::faults;
-use crate::view::filter::Sight;
-use crate::view::frame::{
+use crate::view::events::filter::Sight;
+use crate::view::events::related::Related;
+use crate::view::events::step_index::Hop;
+use crate::view::events::wire;
+use crate::view::inspect::{self, FEW_ROWS};
+use crate::view::layout::{Layout, Places};
+use crate::view::model::lesson::LessonView;
+use crate::view::model::{
     Caption, Diagram, Faults, Frame, Inspection, LayoutHints, Motion, Stage, Status, Transport,
     Tuner, WireLine,
 };
-use crate::view::inspect::{self, FEW_ROWS};
-use crate::view::lanes::Folds;
-use crate::view::layout::{Layout, Places};
-use crate::view::lesson::LessonView;
-use crate::view::motion;
-use crate::view::related::Related;
-use crate::view::rings;
 use crate::view::stage;
-use crate::view::track::Hop;
-use crate::view::tune;
-use crate::view::wire;
+use crate::view::stage::ack_timers;
+use crate::view::stage::motion;
 use crate::world::Topology;
 
 use super::Player;
@@ -223,8 +223,8 @@ impl ViewState {
         Motion {
             packets: motion::packets(world, stage, &flights, &selected, &pointed, still),
             pulses: signals.drawn_pulses(world, stage, still),
-            rings: rings::rings(world, stage, &selected),
-            expiries: rings::expiries(world.now(), stage, still),
+            rings: ack_timers::rings(world, stage, &selected),
+            expiries: ack_timers::expiries(world.now(), stage, still),
         }
     }
 
@@ -301,7 +301,7 @@ impl ViewState {
     /// Returns the sliders of the selected link.
     fn tuner(&self, timeline: &Timeline, stage: &Stage) -> Option<Arc<Tuner>> {
         let Some(Entity::Link(a, b)) = self.selection else { return None };
-        tune::tuner(timeline.world(), stage, a, b).map(Arc::new)
+        link_sliders::tuner(timeline.world(), stage, a, b).map(Arc::new)
     }
 }
 

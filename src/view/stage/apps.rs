@@ -5,18 +5,18 @@ use std::sync::Arc;
 use crate::client::behaviour::Job;
 use crate::client::{Activity, Behaviour, Call, Client, Outcome};
 use crate::kernel::{ProcId, Time};
-use crate::view::a11y;
-use crate::view::cast::Cast;
-use crate::view::doing;
-use crate::view::entity::Entity;
-use crate::view::faults::mark;
-use crate::view::frame::{
+use crate::view::actions::faults::mark;
+use crate::view::base::entity::Entity;
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::caption::a11y;
+use crate::view::layout::labels::{Room, fit, plate};
+use crate::view::layout::{Places, Side};
+use crate::view::model::caption_builder::inbox;
+use crate::view::model::{
     Anchor, AppButton, AppIcon, AppPill, Label, Pill, Point, Rect, TextStyle, UpState, WorkRing,
 };
-use crate::view::layout::{Places, Side};
-use crate::view::palette::Token;
-use crate::view::room::{Room, fit, plate};
-use crate::view::say::inbox;
+use crate::view::query::activity;
 use crate::world::{ClientSpec, Role};
 
 use super::{View, up_state};
@@ -124,7 +124,7 @@ fn app(view: View<'_>, room: &mut Room, place: AppPlace) -> Option<AppPill> {
     if let Some(mark) = &pill.mark {
         room.take(mark.rect);
     }
-    let said = client.and_then(doing::words).unwrap_or(does);
+    let said = client.and_then(activity::words).unwrap_or(does);
     pill.a11y = a11y::app(view.cast, &pill, &said);
     Some(pill)
 }
@@ -179,7 +179,7 @@ fn work(client: &Client, now: Time, rect: Rect) -> Option<WorkRing> {
         style: TextStyle::SmallMono,
         tone: Token::Text,
     };
-    Some(WorkRing { centre, fraction: doing::progress(since, until, now), label, tone })
+    Some(WorkRing { centre, fraction: activity::progress(since, until, now), label, tone })
 }
 
 /// Returns the colour of an app's activity.
@@ -227,7 +227,7 @@ fn end_of(subject: &str, width: f64) -> String {
 
 /// Returns an app's activity in a few words.
 fn does(spec: Option<&ClientSpec>, role: Role, client: Option<&Client>) -> String {
-    if let Some(words) = client.and_then(doing::few_words) {
+    if let Some(words) = client.and_then(activity::few_words) {
         return words;
     }
     if let Some(words) = client.filter(|_| role == Role::Publisher).and_then(last_call) {

@@ -2,10 +2,10 @@
 //! panel or, if the other cluster is drawn in full, from panel to server.
 
 use crate::kernel::{LinkSpec, ProcId};
-use crate::view::entity::Entity;
-use crate::view::frame::{LinkKind, LinkLine, LinkState, Point, Rect};
-use crate::view::room::Room;
-use crate::view::text::{count, link_properties};
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{count, link_properties};
+use crate::view::layout::labels::Room;
+use crate::view::model::{LinkKind, LinkLine, LinkState, Point, Rect};
 
 use super::View;
 use super::links::{finished, leaf_line, line, state};

@@ -5,17 +5,18 @@ use std::sync::Arc;
 use crate::client::kv::Operation;
 use crate::client::{Call, OpRecord, object};
 use crate::kernel::{ProcState, Span, Time};
-use crate::view::bucket::{self as told, Loss};
-use crate::view::cast::Cast;
-use crate::view::content::{Stream, get};
-use crate::view::entity::Entity;
-use crate::view::frame::{
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{count, escaped, size};
+use crate::view::base::names::Cast;
+use crate::view::base::palette::Token;
+use crate::view::layout::Row;
+use crate::view::layout::labels::fit;
+use crate::view::model::{
     Anchor, Card, CardRow, Cell, CellKind, Expiry, Label, Point, Rect, TextStyle, ViewSwitch,
 };
-use crate::view::layout::Row;
-use crate::view::palette::Token;
-use crate::view::room::fit;
-use crate::view::text::{count, escaped, size};
+use crate::view::query::bucket as told;
+use crate::view::query::bucket::Loss;
+use crate::view::query::stream_content::{Stream, get};
 use crate::world::StreamView;
 use crate::world::bucket::{Bucket, Key, Kind, ObjectStore};
 

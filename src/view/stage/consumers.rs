@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use crate::nats::api::ConsumerInfo;
-use crate::view::a11y;
-use crate::view::bucket::Watcher;
-use crate::view::entity::Entity;
-use crate::view::frame::{Anchor, Cell, ConsumerMark, Label, Point, Rect, TextStyle};
-use crate::view::palette::Token;
-use crate::view::room::Room;
-use crate::view::text::count;
+use crate::view::base::entity::Entity;
+use crate::view::base::format::count;
+use crate::view::base::palette::Token;
+use crate::view::caption::a11y;
+use crate::view::layout::labels::Room;
+use crate::view::model::{Anchor, Cell, ConsumerMark, Label, Point, Rect, TextStyle};
+use crate::view::query::bucket::Watcher;
 use crate::world::{ConsumerView, StreamView};
 
 use super::View;

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::view::content::{StoredMessage, Stream};
-use crate::view::entity::Entity;
-use crate::view::flow::{Flow, FlowState, lag};
-use crate::view::frame::{Anchor, FlowLine, Label, Pill, Point, Rect, TextStyle};
+use crate::view::base::entity::Entity;
+use crate::view::base::format::count;
+use crate::view::base::palette::Token;
+use crate::view::events::related::Related;
+use crate::view::layout::edges::{Stop, Ways};
+use crate::view::layout::labels::Room;
 use crate::view::layout::{ClusterLayout, TAPE};
-use crate::view::palette::Token;
-use crate::view::related::Related;
-use crate::view::room::Room;
-use crate::view::route::{Stop, Ways};
-use crate::view::text::count;
+use crate::view::model::{Anchor, FlowLine, Label, Pill, Point, Rect, TextStyle};
+use crate::view::query::flow::{Flow, FlowState, lag};
+use crate::view::query::stream_content::{StoredMessage, Stream};
 use crate::world::StreamView;
 
 use super::standing::standing;

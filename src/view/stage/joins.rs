@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::view::flow::Flow;
-use crate::view::frame::{FlowLine, Rect};
-use crate::view::room::Room;
-use crate::view::route::Ways;
-use crate::view::text::count;
+use crate::view::base::format::count;
+use crate::view::layout::edges::Ways;
+use crate::view::layout::labels::Room;
+use crate::view::model::{FlowLine, Rect};
+use crate::view::query::flow::Flow;
 
 use super::View;
 use super::flows::{line, plate, together, words};

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use crate::view::text::link_properties;
+use crate::view::base::format::link_properties;
 use std::sync::Arc;
 
 use crate::kernel::{Link, LinkSpec, ProcId};
-use crate::view::a11y;
-use crate::view::entity::Entity;
-use crate::view::frame::{AppPill, LinkKind, LinkLine, LinkState, Point, ServerHex, UpState};
-use crate::view::palette::Token;
-use crate::view::room::Room;
+use crate::view::base::entity::Entity;
+use crate::view::base::palette::Token;
+use crate::view::caption::a11y;
+use crate::view::layout::labels::Room;
+use crate::view::model::{AppPill, LinkKind, LinkLine, LinkState, Point, ServerHex, UpState};
 
 use crate::world::World;
 

@@ -1,5 +1,6 @@
 //! The stage: the current state of the world, in the places that the layout assigns.
 
+pub(crate) mod ack_timers;
 mod apps;
 mod bundles;
 mod cards;
@@ -7,6 +8,7 @@ mod consumers;
 mod flows;
 mod joins;
 mod links;
+pub mod motion;
 mod servers;
 mod standing;
 mod summary;
@@ -19,19 +21,19 @@ use std::sync::Arc;
 use crate::kernel::ProcState;
 use crate::world::{Fault, StreamView, World};
 
-use super::a11y;
-use super::add_app::{cluster_of, stream_of};
-use super::cast::Cast;
-use super::entity::Entity;
-use super::flow::Flow;
-use super::frame::{
+use super::actions::add_app::{cluster_of, stream_of};
+use super::base::entity::Entity;
+use super::base::format::count;
+use super::base::names::Cast;
+use super::base::palette::Token;
+use super::caption::a11y;
+use super::events::related::Related;
+use super::layout::labels::{Room, fit};
+use super::layout::{ClusterLayout, Layout, Places};
+use super::model::{
     Anchor, ClusterPanel, Label, LayoutHints, Legend, Point, Stage, TextStyle, UpState,
 };
-use super::layout::{ClusterLayout, Layout, Places};
-use super::palette::Token;
-use super::related::Related;
-use super::room::{Room, fit};
-use super::text::count;
+use super::query::flow::Flow;
 
 pub(super) use tapes::{kind as stream_kind, tone as stream_tone};
 

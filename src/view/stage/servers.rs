@@ -3,16 +3,16 @@
 use std::cmp::Ordering;
 
 use crate::kernel::ProcId;
-use crate::view::a11y;
-use crate::view::content;
-use crate::view::entity::Entity;
-use crate::view::faults::mark;
-use crate::view::frame::{
+use crate::view::actions::faults::mark;
+use crate::view::base::entity::Entity;
+use crate::view::base::palette::Token;
+use crate::view::caption::a11y;
+use crate::view::layout::ClusterLayout;
+use crate::view::layout::labels::{Room, fit, plate};
+use crate::view::model::{
     Anchor, Label, Pill, Point, Rect, ReplicaBar, ServerHex, TextStyle, UpState,
 };
-use crate::view::layout::ClusterLayout;
-use crate::view::palette::Token;
-use crate::view::room::{Room, fit, plate};
+use crate::view::query::stream_content;
 use crate::world::{StreamView, World};
 
 use super::{View, standing, summary, tapes, up_state};
@@ -184,9 +184,9 @@ fn bars(streams: &[StreamView<'_>], server: ProcId, centre: Point, radius: f64) 
         .take(BARS)
         .enumerate()
         .map(|(n, (stream, replica))| {
-            let most = stream.replicas.iter().map(content::held_until).max().unwrap_or(0);
-            let leader = stream.best().map_or(most, content::held_until);
-            let own = content::held_until(replica);
+            let most = stream.replicas.iter().map(stream_content::held_until).max().unwrap_or(0);
+            let leader = stream.best().map_or(most, stream_content::held_until);
+            let own = stream_content::held_until(replica);
             let w = radius * 1.5;
             ReplicaBar {
                 stream: Entity::Stream { cluster: stream.cluster, name: stream.name.clone() },

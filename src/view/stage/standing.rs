@@ -5,9 +5,9 @@ use crate::client::Outcome;
 use crate::kernel::{ProcId, ProcState, Time};
 use crate::nats::api::PubAck;
 use crate::nats::json;
-use crate::view::cast::Cast;
-use crate::view::content::{held_until, last_seq};
-use crate::view::text::{count, grouped};
+use crate::view::base::format::{count, grouped};
+use crate::view::base::names::Cast;
+use crate::view::query::stream_content::{held_until, last_seq};
 use crate::world::{Replica, StreamView, World};
 
 /// The number of the latest calls of each app that are searched for acks.

@@ -1,17 +1,17 @@
 //! Clusters as summaries: the state in a word, the leaders, and a line for each stream.
 
 use crate::kernel::{ProcId, ProcState};
-use crate::view::a11y;
-use crate::view::content::{self, is_tombstone};
-use crate::view::entity::Entity;
-use crate::view::flow::{Flow, FlowState};
-use crate::view::frame::{
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{count, grouped, list};
+use crate::view::base::palette::Token;
+use crate::view::caption::a11y;
+use crate::view::layout::ClusterLayout;
+use crate::view::layout::labels::Room;
+use crate::view::model::{
     Anchor, ClusterPanel, Fold, Health, Label, Line, Point, Rect, Tape, TextStyle,
 };
-use crate::view::layout::ClusterLayout;
-use crate::view::palette::Token;
-use crate::view::room::Room;
-use crate::view::text::{count, grouped, list};
+use crate::view::query::flow::{Flow, FlowState};
+use crate::view::query::stream_content::{self, is_tombstone};
 use crate::world::StreamView;
 
 use super::{View, flows, tapes};
@@ -143,7 +143,7 @@ fn more(layout: &ClusterLayout, (apps, streams): (usize, usize), room: &mut Room
 /// Draws a stream as a line: its newest messages as marks, its lag and its number of messages.
 pub(super) fn line(view: View<'_>, stream: &StreamView<'_>, rect: Rect, name: Label) -> Tape {
     let shown = stream.best();
-    let state = shown.map(|replica| content::state(replica.stream));
+    let state = shown.map(|replica| stream_content::state(replica.stream));
     let messages = state.as_ref().map_or(0, |state| state.messages);
     let word = |text: String, right: f64, tone: Token| Label {
         text,
@@ -197,12 +197,12 @@ pub(super) fn line(view: View<'_>, stream: &StreamView<'_>, rect: Rect, name: La
 /// Returns the newest messages that fit to the left of `right`, each in the colour of its subject.
 fn marks(stream: &StreamView<'_>, rect: Rect, right: f64) -> Vec<(Rect, Token)> {
     let Some(replica) = stream.best().filter(|_| rect.h >= MARKED) else { return Vec::new() };
-    let state = content::state(replica.stream);
+    let state = stream_content::state(replica.stream);
     let step = MARK + MARKS_APART;
     let room = ((right - rect.x - 4.0) / step).max(0.0) as u64;
     let from = state.last_seq.saturating_add(1).saturating_sub(room).max(state.first_seq);
     let held = (from..=state.last_seq).enumerate().filter_map(|(n, seq)| {
-        let message = content::get(replica.stream, seq)?;
+        let message = stream_content::get(replica.stream, seq)?;
         let tone = match is_tombstone(message) {
             true => Token::Line,
             false => Token::of_subject(&message.subject),

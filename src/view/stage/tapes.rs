@@ -3,17 +3,17 @@
 use std::sync::Arc;
 
 use crate::nats::api::{Retention, Storage, StreamConfig};
-use crate::view::a11y;
-use crate::view::content::{self, StoredMessage, Stream, is_tombstone, last_seq};
-use crate::view::entity::Entity;
-use crate::view::files;
-use crate::view::frame::{
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{brief, count, grouped};
+use crate::view::base::palette::Token;
+use crate::view::caption::a11y;
+use crate::view::layout::labels::{Room, fit, fit_name};
+use crate::view::layout::{Places, TAPE};
+use crate::view::model::{
     Anchor, Cell, CellKind, Label, Pill, Point, Rect, Tape, TextStyle, ViewSwitch,
 };
-use crate::view::layout::{Places, TAPE};
-use crate::view::palette::Token;
-use crate::view::room::{Room, fit, fit_name};
-use crate::view::text::{brief, count, grouped};
+use crate::view::query::files;
+use crate::view::query::stream_content::{self, StoredMessage, Stream, is_tombstone, last_seq};
 use crate::world::StreamView;
 use crate::world::bucket::Kind;
 
@@ -172,7 +172,7 @@ fn tape(view: View<'_>, room: &mut Room, found: Found<'_>) -> Tape {
         }
         (None, None) => (None, Vec::new(), None, String::new()),
     };
-    let state = shown.map(|replica| content::state(replica.stream));
+    let state = shown.map(|replica| stream_content::state(replica.stream));
     let consumers = match card {
         Some(_) => consumers::watchers(view, room, stream, rect),
         None => consumers::draw(view, room, stream, rect, &cells),
@@ -229,10 +229,10 @@ fn cells(
     lost: u64,
     rect: Rect,
 ) -> (Vec<Cell>, Option<Label>) {
-    let state = content::state(stream);
+    let state = stream_content::state(stream);
     let (rivals, mut in_log, mut unstored) = (rivals(owner), 0, 0_u64);
     for replica in &owner.replicas {
-        let held = content::held_until(replica);
+        let held = stream_content::held_until(replica);
         let leads = rivals.iter().any(|(server, _)| *server == replica.server);
         if leads && !std::ptr::eq(replica.stream, stream) {
             // Of two leaders, one has messages that the stream will never get.
@@ -261,7 +261,7 @@ fn cells(
         shown = fits(rect.w - reserve);
         let from = end.saturating_sub(shown).saturating_add(1);
         let newer = (from..=state.last_seq)
-            .filter(|seq| content::get(stream, *seq).is_some())
+            .filter(|seq| stream_content::get(stream, *seq).is_some())
             .count() as u64;
         x += reserve;
         older = Some(Label {
@@ -278,7 +278,7 @@ fn cells(
         .enumerate()
         .map(|(n, seq)| {
             let place = Rect::new(x + n as f64 * (w + 3.0), rect.y + 3.0, w, rect.h - 6.0);
-            let message = content::get(stream, seq);
+            let message = stream_content::get(stream, seq);
             let mut cell = cell(view, owner, seq, message, place);
             if seq > last {
                 cell.kind = CellKind::Appended;
@@ -298,7 +298,8 @@ fn cells(
                 cell.kind = CellKind::Kept;
                 cell.a11y.push_str(", which its origin has no more");
             }
-            let mut damaged = owner.replicas.iter().filter(|r| content::is_damaged(r.stream, seq));
+            let mut damaged =
+                owner.replicas.iter().filter(|r| stream_content::is_damaged(r.stream, seq));
             if let Some(replica) = damaged.next() {
                 cell.kind = CellKind::Damaged;
                 let server = view.cast.name(replica.server);

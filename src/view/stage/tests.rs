@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::client::{Call, Draft, kv};
-use crate::view::frame::{Rect, ServerHex, Tape};
+use crate::view::model::{Rect, ServerHex, Tape};
 use crate::view::{Player, PlayerCommand};
 use crate::world::faults::CRASH;
 use crate::world::scenes::{config_bucket, object_store, one_order, three_retentions};
@@ -201,7 +201,7 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
         }
         let motion = player.frame().motion;
         rejection = rejection.or_else(|| {
-            let rejected = |tag: &crate::view::frame::Pill| tag.label.text == "rejected";
+            let rejected = |tag: &crate::view::model::Pill| tag.label.text == "rejected";
             motion.packets.into_iter().find(|packet| packet.tag.as_ref().is_some_and(rejected))
         });
     }

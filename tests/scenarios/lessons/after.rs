@@ -3,7 +3,7 @@
 use windtunnel::kernel::Span;
 use windtunnel::samples::Language;
 use windtunnel::view::PlayerCommand;
-use windtunnel::view::lesson::{LessonView, NextStep};
+use windtunnel::view::model::lesson::{LessonView, NextStep};
 
 use super::learner::Learner;
 use super::{lessons, read, ways};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel::lesson::{Lesson, Part};
-use windtunnel::view::lesson::{LessonItem, LessonView, NextStep, Verdict};
+use windtunnel::view::model::lesson::{LessonItem, LessonView, NextStep, Verdict};
 use windtunnel::view::{LONGEST_WAIT_MS, LessonCommand, Player, PlayerCommand};
 
 /// The time between two pictures, in milliseconds.

@@ -1,7 +1,7 @@
 //! The ways to do the tasks of lessons, as `ways.md` lists them: by clicking, by typing, and in an unusual
 //! way.
 
-use windtunnel::view::lesson::{LessonItem, LessonView, NextStep};
+use windtunnel::view::model::lesson::{LessonItem, LessonView, NextStep};
 use windtunnel::view::{Entity, PlayerCommand};
 use windtunnel::world::Input;
 use windtunnel::world::faults::{CRASH, CUT, PAUSE, STOP};

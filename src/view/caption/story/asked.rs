@@ -3,7 +3,7 @@
 use crate::client::kv::OpKind;
 use crate::client::{Call, Client, Note, OpId, OpRecord, Outcome};
 use crate::kernel::{EventKind, ProcId, Time};
-use crate::view::causes::causes;
+use crate::view::query::causes::causes;
 use crate::world;
 
 use super::Scene;

@@ -6,8 +6,8 @@ use crate::client::{Call, OpRecord, Outcome};
 use crate::kernel::{EventKind, ProcId};
 use crate::nats::protocol::ClientOp;
 use crate::server::{Frame, Note};
-use crate::view::causes::causes;
-use crate::view::content::{StoredMessage, newest};
+use crate::view::query::causes::causes;
+use crate::view::query::stream_content::{StoredMessage, newest};
 use crate::world;
 
 use super::words::Word;

@@ -24,10 +24,10 @@ use std::mem::discriminant;
 use std::sync::Arc;
 
 use crate::kernel::{EventKind, ProcId};
-use crate::view::cast::Cast;
-use crate::view::content::{StoredMessage, get};
-use crate::view::frame::Caption;
-use crate::view::track::Hop;
+use crate::view::base::names::Cast;
+use crate::view::events::step_index::Hop;
+use crate::view::model::Caption;
+use crate::view::query::stream_content::{StoredMessage, get};
 use crate::world::{Event, Note, StreamView};
 
 use super::{Step, before};

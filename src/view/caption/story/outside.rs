@@ -2,7 +2,7 @@
 
 use crate::client::{Activity, Call, Client, Note, Outcome};
 use crate::kernel::{EventKind, ProcId, ProcState, Trap};
-use crate::view::content::newest;
+use crate::view::query::stream_content::newest;
 use crate::world::{self, NodeInput};
 
 use super::asked::has_restarted;

@@ -7,7 +7,7 @@ use crate::jetstream::sourcing::Kind;
 use crate::kernel::{EventKind, Span};
 use crate::nats::api::ApiError;
 use crate::server::{ConsumerNote, Note, Redelivery, SourcingNote};
-use crate::view::content::last_seq;
+use crate::view::query::stream_content::last_seq;
 use crate::world;
 
 use super::asked::{Asked, is_routine};

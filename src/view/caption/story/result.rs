@@ -5,9 +5,9 @@ use crate::kernel::{EventKind, Time};
 use crate::nats::api::{ApiError, PubAck};
 use crate::nats::{Message, json};
 use crate::server::{self, Removal};
-use crate::view::class::is_error;
-use crate::view::content::newest;
-use crate::view::entity::Entity;
+use crate::view::base::entity::Entity;
+use crate::view::base::traffic_class::is_error;
+use crate::view::query::stream_content::newest;
 use crate::world::Note;
 use crate::world::bucket::Place;
 

@@ -9,9 +9,9 @@ use crate::jetstream::raft;
 use crate::kernel::EventKind;
 use crate::nats::api::Retention;
 use crate::server::{Frame, Note, Removal, RouteOp};
-use crate::view::bucket::Loss;
 use crate::view::caption::note::has_resigned;
-use crate::view::content::newest;
+use crate::view::query::bucket::Loss;
+use crate::view::query::stream_content::newest;
 use crate::world::bucket::{Place, Revision};
 
 use super::asked::{Asked, is_routine};
@@ -305,7 +305,9 @@ fn removed<'a>(
 
 /// Returns the subject of the rejected message.
 fn rejected<'a>(scene: &Scene<'a>) -> Option<&'a str> {
-    crate::view::causes::causes(scene.cast(), scene.event.id).find_map(|cause| match &cause.kind {
+    crate::view::query::causes::causes(scene.cast(), scene.event.id).find_map(|cause| match &cause
+        .kind
+    {
         EventKind::Sent { frame, .. } => Some(&*frame.message()?.subject),
         _ => None,
     })

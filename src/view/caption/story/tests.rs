@@ -5,10 +5,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::lesson::{Lesson, LessonEvent, check};
-use crate::view::cast::Cast;
-use crate::view::filter::Filter;
+use crate::view::base::names::Cast;
+use crate::view::events::filter::Filter;
+use crate::view::events::step_index::Track;
 use crate::view::player::pacing;
-use crate::view::track::Track;
 
 use super::{Story, story};
 

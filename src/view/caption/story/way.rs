@@ -4,9 +4,9 @@ use crate::client::{self, Outcome};
 use crate::kernel::{EventId, EventKind, ProcState};
 use crate::nats::Message;
 use crate::server::{Account, Frame, LeafOp, RouteOp};
+use crate::view::base::entity::Entity;
+use crate::view::base::traffic_class::Class;
 use crate::view::caption::reply::{Reply, kind_of_reply};
-use crate::view::class::Class;
-use crate::view::entity::Entity;
 use crate::world::{Event, Note};
 
 use super::asked::is_routine;

@@ -8,9 +8,9 @@ use crate::client::Task;
 use crate::console::capitalized;
 use crate::kernel::{EventKind, ProcId, Span};
 use crate::nats::{Message, json};
-use crate::view::entity::Entity;
-use crate::view::say::Say;
-use crate::view::text::{brief, escaped, short, spelled};
+use crate::view::base::entity::Entity;
+use crate::view::base::format::{brief, escaped, short, spelled};
+use crate::view::model::caption_builder::Say;
 use crate::world::bucket::{Kind, Place};
 
 use super::Scene;

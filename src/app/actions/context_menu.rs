@@ -1,0 +1,142 @@
+//! The menu of a thing on the stage, with its actions.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+
+use crate::view::base::format::rounded;
+use crate::view::model::Action;
+
+use super::fault_levels::dials;
+use crate::app::erased::{Memo, effect, on_click, reactive_view, view};
+use crate::app::state::handle::Ctx;
+use crate::app::state::overlays::Tools;
+use crate::app::widgets::icon::Icon;
+
+/// The menu, if it is open.
+#[component]
+pub(crate) fn Menu() -> impl IntoView {
+    let ctx = expect_context::<Ctx>();
+    let tools = expect_context::<Tools>();
+    let node = NodeRef::<Div>::new();
+    // The items do not change while the menu is open, so none moves under the finger.
+    let open = Memo::new(move |_| tools.menu.get());
+    effect(move |_| {
+        if let (Some(menu), Some(_)) = (node.get(), open.get()) {
+            focus_item(&menu, 0);
+        }
+    });
+    let outside = window_event_listener(leptos::ev::pointerdown, move |event| {
+        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Node>().ok());
+        if node.get_untracked().is_some_and(|menu| !menu.contains(target.as_ref())) {
+            tools.menu.set(None);
+        }
+    });
+    on_cleanup(move || outside.remove());
+    reactive_view(move || {
+        let (x, y) = open.get()?;
+        let (title, actions, more) = ctx.frame.with_untracked(|frame| {
+            let inspection = frame.inspection.as_ref();
+            let actions = inspection.map_or_else(Vec::new, |of| of.actions.clone());
+            let title = inspection.map_or_else(String::new, |of| of.title.clone());
+            (title, actions, frame.faults.more.clone())
+        });
+        let name = format!("Actions for {title}");
+        let selected = ctx.selection();
+        let offers = selected.iter().flat_map(|of| ctx.offers(of)).collect::<Vec<_>>();
+        let offers = offers.into_iter().map(move |(label, offer)| {
+            let selected = selected.clone();
+            let take = move |_| {
+                if let Some(selected) = &selected {
+                    tools.take(ctx, offer, selected);
+                }
+            };
+            view! {
+                <button type="button" role="menuitem" tabindex="-1" class="menu__item" on:click=on_click(take)>
+                    {Icon::of_offer(offer.line).view()}
+                    <span>{label}</span>
+                </button>
+            }
+        });
+        let offers: Vec<AnyView> = offers.collect();
+        let any = !(actions.is_empty() && offers.is_empty() && more.is_empty());
+        let items = move |actions: Vec<Action>| {
+            actions.into_iter().map(|action| item(ctx, tools, action)).collect_view()
+        };
+        any.then(|| {
+            view! {
+                <div
+                    class="menu"
+                    role="menu"
+                    aria-label=name
+                    node_ref=node
+                    style:left=format!("clamp(8px, {}px, calc(100vw - 282px))", rounded(x, 0))
+                    style:top=format!("clamp(8px, {}px, calc(100vh - 492px))", rounded(y, 0))
+                    on:keydown=move |event| on_key(&event, tools, node)
+                >
+                    <p class="kick" aria-hidden="true">{title}</p>
+                    {items(actions)}
+                    {offers}
+                    {items(more)}
+                    {dials(ctx, Some(tools))}
+                </div>
+            }
+        })
+    })
+}
+
+fn item(ctx: Ctx, tools: Tools, action: Action) -> impl IntoView {
+    let Action { label, fault, kind, input } = action;
+    view! {
+        <button
+            type="button"
+            role="menuitem"
+            tabindex="-1"
+            class="menu__item"
+            class:danger=fault
+            on:click=on_click(move |_| tools.choose(ctx, input.clone()))
+        >
+            {Icon::of_action(kind).view()}
+            <span>{label}</span>
+        </button>
+    }
+}
+
+fn on_key(event: &web_sys::KeyboardEvent, tools: Tools, node: NodeRef<Div>) {
+    let Some(menu) = node.get_untracked() else { return };
+    match event.key().as_str() {
+        "ArrowDown" | "ArrowRight" => step(&menu, 1),
+        "ArrowUp" | "ArrowLeft" => step(&menu, -1),
+        "Home" => focus_item(&menu, 0),
+        "End" => focus_item(&menu, -1),
+        "Escape" | "Tab" => {
+            tools.close_menu();
+        }
+        "Enter" | " " => return event.stop_propagation(),
+        _ => return,
+    }
+    event.prevent_default();
+    event.stop_propagation();
+}
+
+/// Moves the focus by this number of items.
+fn step(menu: &web_sys::Element, by: i32) {
+    let Ok(items) = menu.query_selector_all("[role^=menuitem]") else { return };
+    let now = document().active_element();
+    let at = (0..items.length()).find(|n| {
+        let item = items.item(*n).and_then(|item| item.dyn_into::<web_sys::Element>().ok());
+        item == now
+    });
+    let count = i32::try_from(items.length()).unwrap_or(0).max(1);
+    let at = at.and_then(|at| i32::try_from(at).ok()).unwrap_or(0);
+    focus_item(menu, (at + by).rem_euclid(count));
+}
+
+/// Puts the focus on an item; the last for -1.
+fn focus_item(menu: &web_sys::Element, at: i32) {
+    let Ok(items) = menu.query_selector_all("[role^=menuitem]") else { return };
+    let at = u32::try_from(at).unwrap_or(items.length().saturating_sub(1));
+    if let Some(item) = items.item(at).and_then(|n| n.dyn_into::<web_sys::HtmlElement>().ok()) {
+        let _ = item.focus();
+    }
+}

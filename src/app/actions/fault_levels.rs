@@ -1,0 +1,68 @@
+//! The faults of the selected thing that have a value: for each a row of values, as buttons in the inspector
+//! and as items in the menu of the stage.
+//!
+//! The elements stay when the value changes, so that the pressed one keeps the focus. A value that is
+//! impossible can be pressed all the same: then the page says why.
+
+use leptos::prelude::*;
+
+use crate::view::model::{Choice, Dial};
+
+use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
+use crate::app::state::handle::Ctx;
+use crate::app::state::overlays::Tools;
+use crate::app::widgets::icon::Icon;
+
+/// Returns the rows. A press in a menu closes it.
+pub(crate) fn dials(ctx: Ctx, menu: Option<Tools>) -> AnyView {
+    let in_menu = menu.is_some();
+    let now = Memo::new(move |_| ctx.frame.read().faults.dials.clone());
+    // The choices, without the parts that change by themselves.
+    let offered = Memo::new(move |_| {
+        let mut dials = now.get();
+        for choice in dials.iter_mut().flat_map(|dial| &mut dial.choices) {
+            (choice.on, choice.refused) = (false, None);
+        }
+        dials
+    });
+    let state = move |dial: usize, choice: usize| {
+        let choice = |dials: &Vec<Dial>| dials.get(dial)?.choices.get(choice).cloned();
+        now.with(choice).map_or((false, None), |choice| (choice.on, choice.refused))
+    };
+    let row = move |(d, dial): (usize, Dial)| {
+        let value = |(c, Choice { text, fault, input, .. }): (usize, Choice)| {
+            let label = format!("{} {text}", dial.name);
+            let state = Memo::new(move |_| state(d, c));
+            let on = move |here: bool| here.then(|| state.with(|(on, _)| on.to_string()));
+            let refused = move || state.with(|(_, why)| why.clone());
+            view! {
+                <button
+                    type="button"
+                    class="dial__value"
+                    class:danger=fault
+                    role=in_menu.then_some("menuitemradio")
+                    tabindex=in_menu.then_some("-1")
+                    aria-label=label
+                    aria-checked=reactive_attr(move || on(in_menu))
+                    aria-pressed=reactive_attr(move || on(!in_menu))
+                    aria-disabled=reactive_attr(move || refused().is_some().to_string())
+                    title=reactive_attr(refused)
+                    on:click=on_click(move |_| match menu {
+                        Some(tools) => tools.choose(ctx, input.clone()),
+                        None => ctx.act(input.clone()),
+                    })
+                >
+                    {text}
+                </button>
+            }
+        };
+        let values = dial.choices.into_iter().enumerate().map(value).collect_view();
+        view! {
+            <div class="dial" role="group" aria-label=dial.name>
+                <p class="dial__name" aria-hidden="true">{Icon::of_action(dial.kind).view()} {dial.name}</p>
+                <div class="dial__values">{values}</div>
+            </div>
+        }
+    };
+    reactive_view(move || offered.get().into_iter().enumerate().map(row).collect_view()).into_any()
+}

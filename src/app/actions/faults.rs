@@ -1,0 +1,220 @@
+//! The active faults, and the faults that concern several things: a partition, chosen from a list or drawn
+//! over the stage.
+
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+
+use crate::view::model::Broken;
+use crate::world::Input;
+use crate::world::faults::{CRASH, partition};
+
+use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
+use crate::app::state::handle::Ctx;
+use crate::app::state::overlays::Tools;
+use crate::app::widgets::icon::Icon;
+use crate::app::widgets::popover::Popover;
+
+/// The button with the number of active faults; it opens the list and the partition.
+#[component]
+pub(crate) fn FaultList() -> impl IntoView {
+    let ctx = expect_context::<Ctx>();
+    let tools = expect_context::<Tools>();
+    let broken = Memo::new(move |_| ctx.frame.read().faults.broken.clone());
+    let parties = Memo::new(move |_| ctx.frame.read().faults.parties.clone());
+    let ticked = RwSignal::new(Vec::<String>::new());
+    let done = RwSignal::new(0_u32);
+    let button = view! {
+        {Icon::Bolt.view()}
+        <span>"Faults"</span>
+        {reactive_view(move || {
+            let count = broken.with(Vec::len);
+            (count > 0).then(|| view! { <span class="fault-list__count">{format!("{count} active")}</span> })
+        })}
+    };
+    let close = move || done.update(|n| *n += 1);
+    let part = move |_| {
+        let (one, other): (Vec<String>, Vec<String>) = parties
+            .get_untracked()
+            .into_iter()
+            .partition(|name| ticked.with_untracked(|ticked| ticked.contains(name)));
+        if one.is_empty() || other.is_empty() {
+            return;
+        }
+        let silent = tools.silent.get_untracked();
+        ctx.act(Input::Fault(partition(&[one, other], silent)));
+        ticked.set(Vec::new());
+        close();
+    };
+    // The server whose crash is most instructive.
+    let leader = Memo::new(move |_| {
+        let frame = ctx.frame.read();
+        let leader = frame.stage.servers.iter().find(|server| server.crowned)?;
+        Some((leader.full_name.to_string(), leader.name.text.clone()))
+    });
+    let idle = move || {
+        let count = ticked.with(Vec::len);
+        count == 0 || parties.with(|all| count >= all.len())
+    };
+    view! {
+        <Popover class="fault-list" button=button done=done>
+            <section class="fault-list__part" data-testid="broken">
+                {reactive_view(move || {
+                    leader
+                        .get()
+                        .map(|(process, name)| {
+                            let kill = move |_| {
+                                ctx.act(CRASH.at(process.clone()));
+                                close();
+                            };
+                            view! {
+                                <button type="button" class="btn danger" on:click=on_click(kill)>
+                                    {Icon::Fault(&CRASH).view()}
+                                    <span>{format!("Kill leader {name}")}</span>
+                                </button>
+                            }
+                        })
+                })}
+                <h2 class="kick">"Active faults"</h2>
+                <button
+                    type="button"
+                    class="btn"
+                    aria-disabled=reactive_attr(move || broken.with(Vec::is_empty).to_string())
+                    on:click=on_click(move |_| {
+                        if !broken.with_untracked(Vec::is_empty) {
+                            ctx.act(Input::HealAll);
+                            // The effect should be visible.
+                            close();
+                        }
+                    })
+                >
+                    {Icon::Heal.view()}
+                    <span>"Heal all"</span>
+                </button>
+                {reactive_view(move || list(ctx, broken.get(), done))}
+                <p class="quiet">"To break one thing, select it."</p>
+            </section>
+            <section class="fault-list__part" data-testid="partition">
+                <h2 class="kick">"Partition"</h2>
+                <fieldset class="fault-list__sides">
+                    <legend>"Isolate from the others"</legend>
+                    {reactive_view(move || {
+                        parties.get().into_iter().map(|name| tick(ticked, name)).collect_view()
+                    })}
+                </fieldset>
+                <label class="check">
+                    <input
+                        type="checkbox"
+                        prop:checked=reactive_attr(move || tools.silent.get())
+                        on:change=move |event| tools.silent.set(event_target_checked(&event))
+                    />
+                    "Drop silently (no TCP reset)"
+                </label>
+                <div class="fault-list__row">
+                    <button type="button" class="btn danger" aria-disabled=reactive_attr(move || idle().to_string()) on:click=on_click(part)>
+                        {Icon::Scissors.view()}
+                        <span>"Isolate selected"</span>
+                    </button>
+                    <button
+                        type="button"
+                        class="btn danger"
+                        on:click=on_click(move |_| {
+                            tools.cutting.set(true);
+                            close();
+                        })
+                    >
+                        {Icon::Scissors.view()}
+                        <span>"Draw a line to cut"</span>
+                    </button>
+                </div>
+            </section>
+        </Popover>
+    }
+}
+
+/// Returns the active faults. The panel closes when one is selected or the last one is healed; until then,
+/// the next one can be healed.
+fn list(ctx: Ctx, broken: Vec<Broken>, done: RwSignal<u32>) -> AnyView {
+    let is_last = broken.len() == 1;
+    if broken.is_empty() {
+        return view! { <p class="quiet">"Nothing is broken."</p> };
+    }
+    let rows = broken.into_iter().map(|Broken { text, entity, mend }| {
+        let label = format!("Heal: {text}");
+        let show = move |_| {
+            ctx.select(Some(entity.clone()));
+            done.update(|n| *n += 1);
+        };
+        view! {
+            <li>
+                <button type="button" class="entity" on:click=on_click(show)>{text}</button>
+                {(!mend.is_empty())
+                    .then(|| {
+                        let heal = move |_| {
+                            mend.iter().for_each(|input| ctx.act(input.clone()));
+                            if is_last {
+                                done.update(|n| *n += 1);
+                            }
+                        };
+                        view! {
+                            <button type="button" class="btn ghost" aria-label=label on:click=on_click(heal)>
+                                {Icon::Heal.view()}
+                                <span>"Heal"</span>
+                            </button>
+                        }
+                    })}
+            </li>
+        }
+    });
+    view! { <ul class="fault-list__list">{rows.collect_view()}</ul> }
+}
+
+/// Returns a checkbox for a process to isolate.
+fn tick(ticked: RwSignal<Vec<String>>, name: String) -> impl IntoView {
+    let (own, shown) = (name.clone(), name.clone());
+    view! {
+        <label class="check">
+            <input
+                type="checkbox"
+                prop:checked=reactive_attr(move || ticked.with(|all| all.contains(&own)))
+                on:change=move |event| {
+                    let on = event_target_checked(&event);
+                    ticked.update(|all| {
+                        all.retain(|other| *other != name);
+                        if on {
+                            all.push(name.clone());
+                        }
+                    });
+                }
+            />
+            {shown}
+        </label>
+    }
+}
+
+/// The note over the stage while a cut is drawn, with a button that cancels it.
+#[component]
+pub(crate) fn CutNote() -> impl IntoView {
+    let tools = expect_context::<Tools>();
+    reactive_view(move || {
+        tools.cutting.get().then(|| {
+            let what = if tools.silent.get() { "block" } else { "cut" };
+            view! {
+                <p class="cut-note" role="status">
+                    {Icon::Scissors.view()}
+                    <span>{format!("Draw a line across the links you want to {what}.")}</span>
+                    <button type="button" class="btn ghost" on:click=on_click(move |_| tools.cutting.set(false))>"Cancel (Esc)"</button>
+                </p>
+            }
+        })
+    })
+}
+
+/// Opens the list and focuses it, or closes it.
+pub(crate) fn toggle() {
+    let button = document().query_selector(".fault-list summary").ok().flatten();
+    if let Some(button) = button.and_then(|b| b.dyn_into::<web_sys::HtmlElement>().ok()) {
+        button.click();
+        // In a talk, it is there only while the list is open.
+        let _ = button.focus();
+    }
+}

@@ -1,0 +1,372 @@
+//! The user's own files: dropped on the selected object store or chosen with a button, and downloaded again.
+//!
+//! They never leave the browser. A file is read and hashed in slices, so that the page stays responsive; in
+//! the store, all copies of its chunks share that one piece of memory.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use wasm_bindgen_futures::JsFuture;
+
+use crate::client::object::{Content, File, Hasher};
+use crate::client::{Call, OpId};
+use crate::kernel::ProcId;
+use crate::view::PlayerCommand;
+use crate::view::query::files::{FilePanel, get, put, too_large};
+use crate::world::Input;
+
+use crate::app::browser::download::save;
+use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
+use crate::app::state::handle::Ctx;
+
+/// The number of bytes that are read and hashed at a time.
+const SLICE: u32 = 1 << 20;
+/// The largest file, in bytes, whose chunks are shown on their way; a larger one is stored as fast as
+/// possible.
+const WATCHED: u64 = 1 << 20;
+
+/// The progress of the page with a file: reading it, or saving it through the browser.
+#[derive(Clone, PartialEq)]
+struct Work {
+    what: String,
+    done: u64,
+    all: u64,
+}
+
+/// The shared state of the panel's parts.
+#[derive(Clone, Copy)]
+struct Files {
+    ctx: Ctx,
+    work: RwSignal<Option<Work>>,
+    /// The reason why a file was refused, or why a download failed.
+    note: RwSignal<Option<String>>,
+    /// The download to be saved when it ends.
+    wanted: RwSignal<Option<(ProcId, OpId)>>,
+}
+
+/// The uploads and downloads of the selected store; nothing if none is selected.
+#[component]
+pub(crate) fn Files() -> impl IntoView {
+    let ctx = expect_context::<Ctx>();
+    let files = Files {
+        ctx,
+        work: RwSignal::new(None),
+        note: RwSignal::new(None),
+        wanted: RwSignal::new(None),
+    };
+    let panel = Memo::new(move |_| {
+        ctx.frame.track();
+        ctx.files()
+    });
+    let store = Memo::new(move |_| {
+        panel.with(|panel| {
+            panel.as_ref().map(|panel| (panel.bucket.clone(), panel.sealed, panel.client.clone()))
+        })
+    });
+    let objects =
+        Memo::new(move |_| panel.with(|panel| panel.as_ref().map(|panel| panel.objects.clone())));
+    effect(move |_| {
+        ctx.frame.track();
+        files.save_what_came();
+    });
+    // Files that were dropped on a store on the stage.
+    effect(move |_| {
+        let Some((store, list)) = ctx.dropped.get() else { return };
+        ctx.dropped.set(None);
+        if let Some(FilePanel { bucket, client: Some(client), .. }) = ctx.files_of(&store) {
+            ctx.select(Some(store));
+            files.take(Some(list), &bucket, &client);
+        }
+    });
+    view! {
+        {reactive_view(move || {
+            store
+                .get()
+                .map(|(bucket, sealed, client)| {
+                    let (Some(client), false) = (client, sealed) else {
+                        let why = if sealed { "This store is sealed: you cannot add files." } else { "No app here can upload files." };
+                        return view! { <p class="drop__note">{why}</p> };
+                    };
+                    target(files, bucket, client)
+                })
+        })}
+        {progress(files, panel)}
+        {reactive_view(move || {
+            let (_, _, client) = store.get()?;
+            let objects = objects.get().filter(|objects| !objects.is_empty())?;
+            Some(downloads(files, client?, store.get()?.0, objects))
+        })}
+    }
+}
+
+/// Returns the place to drop files on, which is also a button.
+fn target(files: Files, bucket: String, client: (ProcId, String)) -> AnyView {
+    let over = RwSignal::new(false);
+    let label = format!("Choose a file for {bucket}");
+    let take = {
+        let (bucket, client) = (bucket.clone(), client.clone());
+        move |list: Option<web_sys::FileList>| files.take(list, &bucket, &client)
+    };
+    let dropped = take.clone();
+    view! {
+        <label
+            class="drop"
+            class:over=reactive_attr(move || over.get())
+            data-testid="drop"
+            on:dragover=move |event: web_sys::DragEvent| {
+                event.prevent_default();
+                over.set(true);
+            }
+            on:dragleave=move |_| over.set(false)
+            on:drop=move |event: web_sys::DragEvent| {
+                event.prevent_default();
+                over.set(false);
+                dropped(event.data_transfer().and_then(|data| data.files()));
+            }
+        >
+            <input
+                type="file"
+                class="unseen"
+                aria-label=label
+                on:change=move |event| {
+                    let input: web_sys::HtmlInputElement = event_target(&event);
+                    take(input.files());
+                    // The same file can be chosen again.
+                    input.set_value("");
+                }
+            />
+            <span>{format!("Drop a file on {bucket}, or choose one")}</span>
+            <span class="quiet">{format!("{} uploads it. The file never leaves your browser.", client.1)}</span>
+        </label>
+    }
+}
+
+/// Returns the progress of files, and errors. A bar is not drawn anew while its number goes up, so its button
+/// stays under the finger.
+fn progress(files: Files, panel: Memo<Option<FilePanel>>) -> AnyView {
+    let work =
+        Memo::new(move |_| files.work.with(|work| work.as_ref().map(|work| work.what.clone())));
+    let transfers = Memo::new(move |_| {
+        panel.with(|panel| {
+            let panel = panel.as_ref()?;
+            let client = panel.client.as_ref()?.1.clone();
+            let transfers = panel.transfers.iter().map(|it| (it.op, it.what.clone()));
+            Some((client, transfers.collect::<Vec<_>>()))
+        })
+    });
+    view! {
+        {reactive_view(move || {
+            work.get()
+                .map(|what| {
+                    let far = Signal::derive(move || {
+                        files.work.with(|work| work.as_ref().map_or((0, 1), |work| (work.done, work.all)))
+                    });
+                    bar(what, far, on_click(move |_| files.work.set(None)))
+                })
+        })}
+        {reactive_view(move || {
+            transfers
+                .get()
+                .map(|(client, transfers)| {
+                    transfers
+                        .into_iter()
+                        .map(|(op, what)| {
+                            let client = client.clone();
+                            let far = Signal::derive(move || {
+                                panel.with(|panel| {
+                                    let mut known = panel.iter().flat_map(|panel| &panel.transfers);
+                                    let this = known.find(|it| it.op == op);
+                                    this.map_or((1, 1), |it| (it.done, it.all))
+                                })
+                            });
+                            bar(what, far, on_click(move |_| files.cancel(&client, op)))
+                        })
+                        .collect_view()
+                })
+        })}
+        {reactive_view(move || files.note.get().map(|note| view! { <p class="drop__note" role="alert">{note}</p> }))}
+    }
+}
+
+/// Returns a progress bar with a button that cancels.
+fn bar(
+    what: String,
+    far: Signal<(u64, u64)>,
+    stop: Box<dyn FnMut(leptos::ev::MouseEvent)>,
+) -> AnyView {
+    let percent = move || {
+        let (done, all) = far.get();
+        done * 100 / all.max(1)
+    };
+    view! {
+        <div class="drop__note" data-testid="upload">
+            <span>{what.clone()} " " {reactive_view(move || format!("{} %", percent()))}</span>
+            <progress
+                class="drop__bar"
+                aria-label=what.clone()
+                max="100"
+                value=reactive_attr(move || percent().to_string())
+            ></progress>
+            <button type="button" class="btn" aria-label=format!("Cancel: {what}") on:click=stop>
+                "Cancel"
+            </button>
+        </div>
+    }
+}
+
+/// Returns the buttons that download objects.
+fn downloads(
+    files: Files,
+    client: (ProcId, String),
+    bucket: String,
+    objects: Vec<(String, u64, String)>,
+) -> AnyView {
+    view! {
+        <ul class="drop__note" aria-label="Download" data-testid="downloads">
+            {objects
+                .into_iter()
+                .map(|(name, _, size)| {
+                    let (client, bucket) = (client.clone(), bucket.clone());
+                    let text = format!("Download {name} ({size})");
+                    let fetch = move |_| files.fetch(&client, &bucket, &name);
+                    view! {
+                        <li>
+                            <button type="button" class="btn" on:click=on_click(fetch)>
+                                {text}
+                            </button>
+                        </li>
+                    }
+                })
+                .collect_view()}
+        </ul>
+    }
+}
+
+impl Files {
+    /// Reads the first of some files and uploads it to a store.
+    fn take(self, list: Option<web_sys::FileList>, bucket: &str, client: &(ProcId, String)) {
+        let Some(list) = list else { return };
+        // A dragged folder or text is no file.
+        let Some(file) = list.get(0) else { return };
+        let name = file.name();
+        let size = file.size();
+        let more = list.length() > 1;
+        self.note.set(more.then(|| format!("One file at a time: only {name} is uploaded.")));
+        if let Some(why) = too_large(&name, size as u64) {
+            return self.note.set(Some(why));
+        }
+        let (bucket, client, all) = (bucket.to_owned(), client.clone(), size as u32);
+        self.begin(format!("Reading {name}"), all.into());
+        spawn_local(async move {
+            match self.read(&file, &name, all).await {
+                Some(Ok(file)) => {
+                    self.work.set(None);
+                    self.store(Arc::new(file), &bucket, client);
+                }
+                Some(Err(why)) => {
+                    self.work.set(None);
+                    self.note.set(Some(why));
+                }
+                None => {}
+            }
+        });
+    }
+
+    /// Starts to show the page's work on a file.
+    fn begin(self, what: String, all: u64) {
+        self.work.set(Some(Work { what, done: 0, all }));
+    }
+
+    /// Sets the number of finished bytes. Returns false if the user has cancelled the work.
+    fn goes_on(self, what: &str, done: u64) -> bool {
+        let goes_on = |work: &Work| work.what == what;
+        if !self.work.with_untracked(|work| work.as_ref().is_some_and(goes_on)) {
+            return false;
+        }
+        self.work.update(|work| work.iter_mut().for_each(|work| work.done = done));
+        true
+    }
+
+    /// Reads the whole file. Returns none if the user cancels it.
+    async fn read(
+        self,
+        file: &web_sys::File,
+        name: &str,
+        all: u32,
+    ) -> Option<Result<File, String>> {
+        let unreadable = || Some(Err(format!("{name} cannot be read.")));
+        let mut bytes = vec![0; all as usize];
+        let mut hasher = Hasher::default();
+        let mut done = 0;
+        while done < all {
+            let end = all.min(done + SLICE);
+            let Ok(slice) = file.slice_with_i32_and_i32(done as i32, end as i32) else {
+                return unreadable();
+            };
+            let Ok(buffer) = JsFuture::from(slice.array_buffer()).await else {
+                return unreadable();
+            };
+            let part = &mut bytes[done as usize..end as usize];
+            let read = js_sys::Uint8Array::new(&buffer);
+            if read.length() as usize != part.len() {
+                return unreadable();
+            }
+            read.copy_to(part);
+            hasher.update(part);
+            done = end;
+            if !self.goes_on(&format!("Reading {name}"), done.into()) {
+                return None;
+            }
+        }
+        Some(Ok(File::new(name, Bytes::from(bytes), hasher.finish())))
+    }
+
+    fn store(self, file: Arc<File>, bucket: &str, (process, client): (ProcId, String)) {
+        let (name, size) = (file.name.clone(), file.size);
+        self.ctx.offer(Arc::clone(&file));
+        let input = put(&client, bucket, Content::File(file), &name);
+        let op = self.ctx.operate(process, input);
+        if let (Some(op), true) = (op, size > WATCHED) {
+            self.ctx.send(PlayerCommand::RunOperation(process, op));
+        }
+    }
+
+    /// Cancels a transfer. The chunks of a cancelled upload stay in the stream as orphans.
+    fn cancel(self, client: &str, op: OpId) {
+        self.wanted.set(None);
+        self.ctx.act(Input::Call { client: client.to_owned(), call: Call::Cancel { op } });
+    }
+
+    fn fetch(self, client: &(ProcId, String), bucket: &str, name: &str) {
+        self.note.set(None);
+        let (process, client) = client;
+        if let Some(op) = self.ctx.operate(*process, get(client, bucket, name)) {
+            self.wanted.set(Some((*process, op)));
+            self.ctx.send(PlayerCommand::RunOperation(*process, op));
+        }
+    }
+
+    /// Saves the requested object, once it is there.
+    fn save_what_came(self) {
+        let Some((client, op)) = self.wanted.get_untracked() else { return };
+        let Some(got) = self.ctx.got(client, op) else { return };
+        self.wanted.set(None);
+        match got {
+            Ok((name, chunks)) => {
+                let what = format!("Saving {name}");
+                self.begin(what.clone(), chunks.iter().map(|chunk| chunk.len() as u64).sum());
+                spawn_local(async move {
+                    let told = what.clone();
+                    save(name, chunks, Box::new(move |done| self.goes_on(&told, done))).await;
+                    // Unless something else was begun meanwhile.
+                    if self.goes_on(&what, 0) {
+                        self.work.set(None);
+                    }
+                });
+            }
+            Err(why) => self.note.set(Some(why)),
+        }
+    }
+}

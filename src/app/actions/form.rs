@@ -1,0 +1,364 @@
+//! The form of an action. It writes a line, and the console runs it.
+
+use std::cell::RefCell;
+
+use leptos::html::Dialog;
+use leptos::prelude::*;
+use leptos::tachys::dom::event_target_value;
+use wasm_bindgen::JsCast;
+
+use crate::console::form::{Control, Field, step};
+use crate::console::{Form, LineKind, Output, State};
+
+use super::command_link::runnable;
+use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
+use crate::app::state::handle::Ctx;
+use crate::app::state::overlays::{Tools, back_to_stage};
+use crate::app::state::viewport::{is_narrow, is_phone};
+use crate::app::widgets::drag_number::dragged;
+use crate::app::widgets::icon::Icon;
+
+/// A form that is being filled in.
+#[derive(Clone, Copy)]
+struct Filling {
+    form: RwSignal<Option<Form>>,
+    /// True once it was sent: then empty fields are wrong, too.
+    tried: RwSignal<bool>,
+    /// The line that was run last.
+    line: RwSignal<String>,
+    /// The number of equal lines before it, if it was run.
+    sent: RwSignal<Option<usize>>,
+    /// The output of that line.
+    answer: Memo<Option<Output>>,
+    /// The field that the server's error is about, or none for one that is about no field; nothing while
+    /// there is no error.
+    rejected: Memo<Option<Option<usize>>>,
+}
+
+impl Filling {
+    /// Returns the line that the form writes.
+    fn written(self) -> String {
+        self.form.with(|form| form.as_ref().map(Form::line)).unwrap_or_default()
+    }
+
+    /// Returns a part of a field.
+    fn read<T>(self, n: usize, part: impl FnOnce(&Field) -> T) -> Option<T> {
+        self.form.with(|form| form.as_ref()?.fields.get(n).map(part))
+    }
+
+    /// Returns the server's error about a field, or one that is about none.
+    fn refusal(self, ctx: Ctx, about: Option<usize>) -> Option<AnyView> {
+        (self.rejected.get()? == about).then(|| refusal(ctx, self.answer.get()))
+    }
+
+    /// Sets the value of a field.
+    fn set(self, n: usize, to: String) {
+        self.form.update(|form| {
+            if let Some(form) = form {
+                form.set(n, to);
+            }
+        });
+    }
+}
+
+/// The open form, if there is one.
+#[component]
+pub(crate) fn ActionForm() -> impl IntoView {
+    let ctx = expect_context::<Ctx>();
+    let tools = expect_context::<Tools>();
+    let dialog = NodeRef::<Dialog>::new();
+    effect(move |_| {
+        let Some(dialog) = dialog.get() else { return };
+        match (tools.form.with(Option::is_some), dialog.open()) {
+            (true, false) => {
+                let _ = dialog.show_modal();
+                // On a small screen, the keyboard would cover the form.
+                if !is_narrow() {
+                    focus(".form__row :is(input, select, textarea)");
+                }
+            }
+            (false, true) => dialog.close(),
+            _ => {}
+        }
+    });
+    let closed = move |_| {
+        tools.form.set(None);
+        // The button that opened it has the focus again, if it still exists.
+        if document().active_element().is_none_or(|element| element.tag_name() == "BODY") {
+            back_to_stage();
+        }
+    };
+    // The elements stay while the form is filled in.
+    let title =
+        Memo::new(move |_| tools.form.with(|form| form.as_ref().map(|form| form.title.clone())));
+    view! {
+        <dialog class="form" node_ref=dialog aria-labelledby="form-title" data-testid="form" on:close=closed>
+            {reactive_view(move || title.get().map(|title| contents(ctx, tools, title)))}
+        </dialog>
+    }
+}
+
+/// Puts the focus on the first element that matches a selector.
+fn focus(selector: &str) {
+    let found = document().query_selector(selector).ok().flatten();
+    // Fields that are not shown can't have the focus.
+    if let Some(Ok(Some(hidden))) = found.as_ref().map(|found| found.closest("details")) {
+        let _ = hidden.set_attribute("open", "");
+    }
+    if let Some(field) = found.and_then(|found| found.dyn_into::<web_sys::HtmlElement>().ok()) {
+        let _ = field.focus();
+    }
+}
+
+fn contents(ctx: Ctx, tools: Tools, title: String) -> AnyView {
+    let (line, sent) = (RwSignal::new(String::new()), RwSignal::new(None));
+    let answer = Memo::new(move |_| {
+        let (line, before) = (line.get(), sent.get()?);
+        ctx.console.track();
+        ctx.outputs(&line).into_iter().nth(before)
+    });
+    let rejected = Memo::new(move |_| {
+        let answer = answer.get().filter(|answer| answer.state == State::Failed)?;
+        let form = tools.form.get_untracked()?;
+        Some(answer.err_code.and_then(|err_code| form.rejected(err_code)))
+    });
+    let tried = RwSignal::new(false);
+    let filling = Filling { form: tools.form, tried, line, sent, answer, rejected };
+    let form = tools.form.get_untracked();
+    let fields = form.map(|form| form.fields).unwrap_or_default();
+    let count = fields.len();
+    let (mut first, mut more) = (Vec::new(), Vec::new());
+    for (n, field) in fields.into_iter().enumerate().filter(|(_, field)| !field.is_fixed) {
+        let rows = if field.is_first { &mut first } else { &mut more };
+        rows.push(row(ctx, filling, n, field));
+    }
+    let state = move || answer.with(|answer| answer.as_ref().map(|answer| answer.state));
+    effect(move |_| {
+        if matches!(state(), Some(State::Done | State::Listening)) {
+            let created = tools.form.with_untracked(|form| form.as_ref()?.creates());
+            tools.form.set(None);
+            // The next actions are about it. On a phone, the inspector would cover it.
+            if let Some(name) = created.filter(|_| !is_phone()) {
+                ctx.select_stream(&name);
+            }
+        } else if let Some(Some(n)) = filling.rejected.get() {
+            focus(&format!("#field-{n}"));
+        }
+    });
+    let waits = move || filling.sent.with(Option::is_some) && state() != Some(State::Failed);
+    let submit = move |event: web_sys::SubmitEvent| {
+        event.prevent_default();
+        if untrack(waits) {
+            return;
+        }
+        filling.tried.set(true);
+        let is_wrong =
+            |n: &usize| untrack(|| filling.read(*n, |field| field.error().is_some())) == Some(true);
+        if let Some(n) = (0..count).find(is_wrong) {
+            return focus(&format!("#field-{n}"));
+        }
+        let line = untrack(|| filling.written());
+        filling.line.set(line.clone());
+        filling.sent.set(Some(ctx.outputs(&line).len()));
+        match is_phone() {
+            // The console's output would cover the inspector.
+            true => ctx.enter(&line),
+            false => ctx.run(&line),
+        }
+    };
+    view! {
+        <form on:submit=submit novalidate>
+            <div class="help__head">
+                <h2 id="form-title">{title}</h2>
+                <button type="button" class="btn ghost" aria-label="Close" on:click=on_click(move |_| tools.form.set(None))>
+                    {Icon::Close.view()}
+                </button>
+            </div>
+            <div class="form__fields">
+                {first}
+                {(!more.is_empty())
+                    .then(|| {
+                        view! {
+                            <details>
+                                <summary>"More settings"</summary>
+                                {more}
+                            </details>
+                        }
+                    })}
+            </div>
+            {reactive_view(move || filling.refusal(ctx, None))}
+            <div class="form__foot">
+                <code aria-label="Command">{reactive_view(move || filling.written())}</code>
+                <button type="submit" class="btn pri" aria-disabled=reactive_attr(move || waits().to_string())>
+                    {reactive_view(move || if waits() { "Waiting…" } else { "Run" })}
+                </button>
+            </div>
+        </form>
+    }
+}
+
+/// Returns the server's error in its own words, and the story of it.
+fn refusal(ctx: Ctx, answer: Option<Output>) -> AnyView {
+    let (mut real, mut hints) = (Vec::new(), Vec::new());
+    for line in answer.into_iter().flat_map(|answer| answer.lines) {
+        match line.kind {
+            LineKind::Error => real.push(line.text),
+            LineKind::Hint => hints.push(view! { <p>{runnable(ctx, &line.text)}</p> }),
+            _ => {}
+        }
+    }
+    // If the line sent nothing, no time has passed, and the caption is about something else.
+    let typed = ctx.printed().last().map(|(entry, _)| entry.at);
+    let plain = ctx.frame.with_untracked(|frame| {
+        (typed != Some(frame.status.now)).then(|| view! { <p>{frame.caption.text()}</p> })
+    });
+    view! {
+        <div class="form__error" role="alert" data-testid="form-error">
+            {plain}
+            {hints}
+            <p class="mono">{real.join("\n")}</p>
+        </div>
+    }
+}
+
+/// Returns a field with its label, its help and its error.
+fn row(ctx: Ctx, filling: Filling, n: usize, first: Field) -> AnyView {
+    let id = format!("field-{n}");
+    let (about, label) = (format!("{id}-about"), first.label());
+    let value = move || filling.read(n, |field| field.value.clone()).unwrap_or_default();
+    let error = Memo::new(move |_| {
+        let error = filling.read(n, Field::error)??;
+        let is_empty = value().is_empty();
+        (!is_empty || filling.tried.get()).then(|| match error.hint() {
+            Some(hint) if !is_empty => format!("{error}. {hint}"),
+            _ => error.to_string(),
+        })
+    });
+    let help = first.flag.help;
+    let field = id.clone();
+    effect(move |_| {
+        let is_refused = filling.rejected.get() == Some(Some(n));
+        let is_wrong = is_refused || error.with(Option::is_some);
+        if let Some(field) = document().get_element_by_id(&field) {
+            let _ = field.set_attribute("aria-invalid", if is_wrong { "true" } else { "false" });
+        }
+    });
+    let control = control(filling, n, first, id.clone(), &label);
+    view! {
+        <div class="form__row">
+            <label for=id>{label}</label>
+            {control}
+            <div id=about class="form__about">
+                {reactive_view(move || filling.refusal(ctx, Some(n)))}
+                {reactive_view(move || error.get().map(|error| view! { <strong>{error}". "</strong> }))}
+                {help}
+            </div>
+        </div>
+    }
+}
+
+/// Returns the element for a field's value.
+fn control(filling: Filling, n: usize, field: Field, id: String, label: &str) -> AnyView {
+    let about = format!("{id}-about");
+    // It changes only with the value of this field.
+    let value =
+        Memo::new(move |_| filling.read(n, |field| field.value.clone()).unwrap_or_default());
+    let text = reactive_attr(move || value.get());
+    let control = field.control();
+    let typed = move |event: web_sys::Event| {
+        let to = match control {
+            Control::Switch => event_target_checked(&event).to_string(),
+            _ => event_target_value(&event),
+        };
+        filling.set(n, to);
+    };
+    let kind = field.flag.kind;
+    match control {
+        Control::Switch => view! {
+            <input
+                type="checkbox"
+                id=id
+                aria-describedby=about
+                prop:checked=reactive_attr(move || value.get() == "true")
+                on:change=typed
+            />
+        },
+        Control::Choice => {
+            let mut options = field.options.clone();
+            if !options.contains(&field.value) {
+                options.insert(0, field.value.clone());
+            }
+            if !options.iter().any(String::is_empty) && !field.is_required() {
+                options.insert(0, String::new());
+            }
+            let mut items = Vec::new();
+            for option in options {
+                let shown = if option.is_empty() { "default".to_owned() } else { option.clone() };
+                let selected = option == field.value;
+                items.push(view! { <option value=option selected=selected>{shown}</option> });
+            }
+            view! { <select id=id aria-describedby=about on:change=typed>{items}</select> }
+        }
+        Control::Lines => view! {
+            <textarea id=id aria-describedby=about rows="2" spellcheck="false" placeholder="One per line" prop:value=text on:input=typed></textarea>
+        },
+        Control::Text | Control::Steps => {
+            let default = field.flag.default;
+            let by = move |from: &str, steps: i32| {
+                let to = step(kind, if from.is_empty() { default } else { from }, steps);
+                to.map(|to| filling.set(n, to)).is_some()
+            };
+            let list = format!("{id}-list");
+            let mut options = Vec::new();
+            for option in field.options {
+                options.push(view! { <option value=option></option> });
+            }
+            let input = view! {
+                <input
+                    type="text"
+                    id=id
+                    aria-describedby=about
+                    list=(control == Control::Text).then(|| list.clone())
+                    autocomplete="off"
+                    autocapitalize="off"
+                    spellcheck="false"
+                    placeholder=field.flag.default
+                    prop:value=text
+                    on:input=typed
+                    on:keydown=move |event| {
+                        let steps = match event.key().as_str() {
+                            "ArrowUp" => 1,
+                            "ArrowDown" => -1,
+                            _ => return,
+                        };
+                        if by(&value.get_untracked(), steps) {
+                            event.prevent_default();
+                        }
+                    }
+                />
+            };
+            if control == Control::Text {
+                return view! { {input} <datalist id=list>{options}</datalist> };
+            }
+            let button = |name: &str, sign: &'static str, steps: i32| {
+                let name = format!("{name}: {label}");
+                let step = on_click(move |_| {
+                    by(&value.get_untracked(), steps);
+                });
+                view! { <button type="button" class="btn" aria-label=name on:click=step>{sign}</button> }
+            };
+            // The value when a drag begins.
+            let held = RefCell::new(None::<String>);
+            let drag = move |steps: i32, ended: bool| {
+                let from = held.take().unwrap_or_else(|| value.get_untracked());
+                by(&from, steps);
+                held.replace((!ended).then_some(from));
+            };
+            view! {
+                <div class="form__steps">
+                    {button("Less", "−", -1)} {dragged(input, Box::new(drag))} {button("More", "+", 1)}
+                </div>
+            }
+        }
+    }
+}

@@ -1,0 +1,14 @@
+//! The controls that change the world or share it: forms, menus, buttons and sliders.
+
+pub(crate) mod add_app;
+pub(crate) mod buttons;
+pub(crate) mod command_link;
+pub(crate) mod context_menu;
+pub(crate) mod fault_levels;
+pub(crate) mod faults;
+pub(crate) mod files;
+pub(crate) mod form;
+pub(crate) mod link_sliders;
+pub(crate) mod present;
+pub(crate) mod run_until;
+pub(crate) mod share;

@@ -1,0 +1,58 @@
+//! Saving an object as a file through the browser.
+//!
+//! Its bytes are copied out of this module's memory in portions, and the page stays responsive between them:
+//! 64 MiB at once would block it for half a second.
+
+use bytes::Bytes;
+use leptos::prelude::*;
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::JsFuture;
+
+use crate::view::query::files::portions;
+
+/// A callback that gets the number of copied bytes, and returns false to cancel.
+pub(crate) type Told = Box<dyn FnMut(u64) -> bool>;
+
+/// Makes the browser save a file with these pieces, unless `told` cancels it.
+pub(crate) async fn save(name: String, pieces: Vec<Bytes>, mut told: Told) {
+    let portions = portions(&pieces);
+    let (parts, mut done) = (js_sys::Array::new(), 0);
+    for portion in portions {
+        let Some(part) = blob(portion) else { return };
+        parts.push(&part);
+        done += portion.iter().map(|piece| piece.len() as u64).sum::<u64>();
+        if !told(done) {
+            return;
+        }
+        breathe().await;
+    }
+    // This only joins portions that the browser has already: nothing is copied again.
+    if let Ok(whole) = web_sys::Blob::new_with_blob_sequence(&parts) {
+        offer(&name, &whole);
+    }
+}
+
+/// Copies these pieces into a blob of the browser.
+fn blob(pieces: &[Bytes]) -> Option<JsValue> {
+    let parts: js_sys::Array =
+        pieces.iter().map(|piece| js_sys::Uint8Array::from(&piece[..])).collect();
+    Some(web_sys::Blob::new_with_u8_array_sequence(&parts).ok()?.into())
+}
+
+/// Lets the browser handle other events.
+async fn breathe() {
+    let turn = js_sys::Promise::new(&mut |go, _| _ = window().set_timeout_with_callback(&go));
+    let _ = JsFuture::from(turn).await;
+}
+
+fn offer(name: &str, file: &web_sys::Blob) {
+    let url = web_sys::Url::create_object_url_with_blob(file);
+    let link = document().create_element("a").ok();
+    let link = link.and_then(|link| link.dyn_into::<web_sys::HtmlAnchorElement>().ok());
+    if let (Ok(url), Some(link)) = (url, link) {
+        link.set_href(&url);
+        link.set_download(name.rsplit('/').next().unwrap_or(name));
+        link.click();
+        let _ = web_sys::Url::revoke_object_url(&url);
+    }
+}

@@ -1,0 +1,25 @@
+//! The demonstrations on the start page: short lessons without tasks, which open in the mode for talks.
+
+use leptos::prelude::*;
+
+use crate::lesson::index::Entry;
+
+use crate::app::erased::{reactive_view, view};
+use crate::app::state::catalog;
+
+/// The demonstrations as cards with links.
+#[component]
+pub(crate) fn Demonstrations() -> impl IntoView {
+    let list = RwSignal::new(None::<Result<Vec<Entry>, String>>);
+    leptos::task::spawn_local(async move {
+        let _ = list.try_set(Some(catalog::demonstrations().await));
+    });
+    reactive_view(move || match list.get() {
+        None => view! { <p class="quiet" role="status">"Loading…"</p> },
+        Some(Err(why)) => view! { <p class="lessons__trouble" role="alert">{why}</p> },
+        Some(Ok(all)) => {
+            let card = |entry| catalog::linked(entry, "card", "&present=1", None);
+            view! { <ul class="cards">{all.into_iter().map(card).collect::<Vec<AnyView>>()}</ul> }
+        }
+    })
+}

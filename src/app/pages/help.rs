@@ -1,0 +1,57 @@
+//! The help: all keys, from the table that binds them, and the simplifications.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+
+use crate::app::erased::{effect, view};
+use crate::app::state::keys::BINDINGS;
+use crate::app::widgets::dialog::{Dialog, check};
+
+/// The help dialog.
+#[component]
+pub(crate) fn Help(
+    /// True if it is shown.
+    open: RwSignal<bool>,
+    /// True if single characters are shortcuts; none on a page without keys.
+    #[prop(optional)]
+    characters: Option<RwSignal<bool>>,
+) -> impl IntoView {
+    // The list is in the page's HTML: that is smaller than code which creates it.
+    let place = NodeRef::<Div>::new();
+    effect(move |_| {
+        if let Some((place, list)) = place.get().zip(document().get_element_by_id("simplified")) {
+            let _ = place.append_child(&list);
+            let _ = list.remove_attribute("hidden");
+        }
+    });
+    let title = if characters.is_some() { "Keys" } else { "What is simplified" };
+    view! {
+        <Dialog open id="help-title" title class="help">
+            {characters.map(keys)}
+            <div node_ref=place></div>
+        </Dialog>
+    }
+}
+
+/// Returns the list of keys, and the switch for single characters.
+fn keys(characters: RwSignal<bool>) -> impl IntoView {
+    view! {
+        <table class="help__keys">
+            <tbody>
+                {BINDINGS
+                    .iter()
+                    .map(|binding| {
+                        view! {
+                            <tr>
+                                <th scope="row"><kbd>{binding.written}</kbd></th>
+                                <td>{binding.does}</td>
+                            </tr>
+                        }
+                    })
+                    .collect_view()}
+            </tbody>
+        </table>
+        {check(characters, "Single letters and signs are shortcuts")}
+        <h2>"What is simplified"</h2>
+    }
+}

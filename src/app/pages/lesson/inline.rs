@@ -1,0 +1,101 @@
+//! The words of a lesson. Words that stand for a thing highlight it, and a click on a command runs it.
+
+use leptos::prelude::*;
+
+use crate::view::model::lesson::WordsView;
+use crate::view::{Entity, PlayerCommand};
+
+use crate::app::actions::command_link::command;
+use crate::app::erased::{on_click, view};
+use crate::app::state::handle::Ctx;
+
+/// The beginning of a console command in a text.
+const COMMAND: &str = "nats ";
+
+/// Draws the words of a text.
+pub(super) fn words(ctx: Ctx, mut words: Vec<WordsView>) -> AnyView {
+    let mut drawn = Vec::new();
+    for n in 0..words.len() {
+        // A full stop never stands alone on a line: it stays with the name before it.
+        let mark = match words.get_mut(n + 1) {
+            Some(next) if next.entity.is_none() && !next.code => {
+                let is_mark =
+                    |letter: char| matches!(letter, '.' | ',' | ':' | ';' | '?' | '!' | ')' | '’');
+                let rest = next.text.trim_start_matches(is_mark).len();
+                let rest = next.text.split_off(next.text.len() - rest);
+                std::mem::replace(&mut next.text, rest)
+            }
+            _ => String::new(),
+        };
+        let Some(word) = words.get_mut(n).map(std::mem::take) else { continue };
+        let is_name = word.entity.is_some() || word.code;
+        let one = one(ctx, word);
+        drawn.push(match (mark.as_str(), is_name) {
+            ("", _) => one,
+            (_, true) => view! { <span class="whole">{one}{mark}</span> },
+            (_, false) => view! { {one}{mark} },
+        });
+    }
+    drawn.into_any()
+}
+
+/// Draws words inside a button: they are no buttons themselves.
+pub(super) fn plain(words: Vec<WordsView>) -> AnyView {
+    let plain = |words: WordsView| styled(style(&words), words.text);
+    words.into_iter().map(plain).collect_view().into_any()
+}
+
+fn one(ctx: Ctx, words: WordsView) -> AnyView {
+    let class = style(&words);
+    let WordsView { text, entity, url, .. } = words;
+    match (entity, url) {
+        (Some(entity), _) => thing(ctx, entity, text, class),
+        (None, Some(url)) => {
+            view! { <a href=url target="_blank" rel="noopener" class=class>{text}</a> }
+        }
+        (None, None) if class == "code" && is_command(&text) => command(ctx, text),
+        (None, None) => styled(class, text),
+    }
+}
+
+/// Returns whether a text is a console command: `nats …`, or `web> nats …`.
+fn is_command(text: &str) -> bool {
+    let line = text.split_once("> ").map_or(text, |(_, line)| line);
+    line.starts_with(COMMAND)
+}
+
+fn style(words: &WordsView) -> &'static str {
+    match (words.strong, words.emphasis, words.code) {
+        (true, ..) => "strong",
+        (_, true, _) => "em",
+        (.., true) => "code",
+        _ => "",
+    }
+}
+
+fn styled(class: &'static str, text: String) -> AnyView {
+    match class {
+        "strong" => view! { <strong>{text}</strong> },
+        "em" => view! { <em>{text}</em> },
+        "code" => view! { <code>{text}</code> },
+        _ => text.into_any(),
+    }
+}
+
+fn thing(ctx: Ctx, entity: Entity, text: String, class: &'static str) -> AnyView {
+    let (over, focus, chosen) = (entity.clone(), entity.clone(), entity);
+    let hover = move |entity| ctx.send(PlayerCommand::Hover(entity));
+    view! {
+        <button
+            type="button"
+            class=format!("word {class}")
+            on:pointerenter=move |_| hover(Some(over.clone()))
+            on:pointerleave=move |_| hover(None)
+            on:focus=move |_| hover(Some(focus.clone()))
+            on:blur=move |_| hover(None)
+            on:click=on_click(move |_| ctx.select(Some(chosen.clone())))
+        >
+            {text}
+        </button>
+    }
+}

@@ -1,0 +1,135 @@
+//! A lesson's page: a column of text, a large stage, one caption and the moments that matter. Everything else
+//! appears when a step needs it or the learner asks for it, and disappears again.
+//!
+//! Reading order: `head`, `text` (with `parts`, `words` and `code`), `way`, `story`, `panels`.
+
+mod code;
+mod header;
+mod inline;
+mod navigation;
+mod panels;
+mod parts;
+mod story;
+mod text;
+
+use std::sync::Arc;
+
+use leptos::html::{Div, Input as InputElement};
+use leptos::prelude::*;
+
+use crate::view::{LessonView, PlayerCommand};
+
+use crate::app::browser::theme::Theme;
+use crate::app::erased::{Memo, effect, view};
+use crate::app::stage::live_region::Live;
+use crate::app::stage::play_area::PlayArea;
+use crate::app::state::handle::Ctx;
+use crate::app::state::panels::Panels;
+
+use header::{EmbeddedHead, Head};
+use navigation::Way;
+use panels::{Close, Corner, Drawers, Inspected};
+use story::{Moments, Story};
+use text::Text;
+
+pub(crate) use navigation::{follow, turn_back};
+
+/// The current lesson, for the parts of its page.
+type Shown = Memo<Option<Arc<LessonView>>>;
+
+/// The open panels beside text and stage.
+#[derive(Clone, Copy)]
+struct Opened {
+    /// The console's output.
+    console: RwSignal<bool>,
+    /// The sequence diagram.
+    diagram: RwSignal<bool>,
+    /// The protocol lines.
+    wire: RwSignal<bool>,
+    /// The exact captions, the full transport and all panels.
+    details: RwSignal<bool>,
+}
+
+/// The elements of the page that the shell needs.
+#[derive(Clone, Copy)]
+pub(crate) struct Nodes {
+    /// The stage.
+    pub(crate) stage: NodeRef<Div>,
+    /// The diagram.
+    pub(crate) diagram: NodeRef<Div>,
+    /// The line of the console.
+    pub(crate) console: NodeRef<InputElement>,
+}
+
+/// The page of a lesson.
+#[component]
+pub(crate) fn LessonPage(
+    /// True if the page is embedded.
+    embed: bool,
+    /// True if failed conditions are shown, for the lesson's author.
+    author: bool,
+    /// The current theme.
+    theme: RwSignal<Theme>,
+    /// The dialogs.
+    panels: Panels,
+    /// Its elements.
+    nodes: Nodes,
+    /// True if the console's output is open.
+    console: RwSignal<bool>,
+    /// An error of the page itself.
+    trouble: RwSignal<Option<String>>,
+) -> impl IntoView {
+    let ctx = expect_context::<Ctx>();
+    let lesson: Shown = Memo::new(move |_| ctx.frame.read().lesson.clone());
+    let closed = || RwSignal::new(false);
+    let diagram = panels.diagram;
+    let opened = Opened { console, diagram, wire: closed(), details: closed() };
+    provide_context(opened);
+    // The panels that a step needs open when it begins, and close with it.
+    let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
+    effect(move |before: Option<Option<usize>>| {
+        let (step, needed) = current.get().unzip();
+        let needed = needed.unwrap_or_default();
+        opened.console.set(needed.output);
+        opened.diagram.set(needed.diagram);
+        opened.wire.set(needed.wire);
+        if before.is_some_and(|before| before != step) && ctx.selection().is_some() {
+            ctx.select(None);
+        }
+        step
+    });
+    effect(move |before: Option<bool>| {
+        let details = opened.details.get();
+        if before.is_some_and(|before| before != details) {
+            ctx.send(PlayerCommand::ShowDetails(details));
+        }
+        details
+    });
+    let types = Memo::new(move |_| {
+        lesson.with(|view| view.as_ref().is_some_and(|view| view.panels.console))
+    });
+    let head = if embed {
+        view! { <EmbeddedHead lesson=lesson/> }
+    } else {
+        view! { <Head lesson=lesson theme=theme panels=panels/> }
+    };
+    view! {
+        {head}
+        <main class="lesson" class:detailed=opened.details class:reading=panels.left class:inspecting=panels.right class:types=move || types.get() class:waiting=move || lesson.with(Option::is_none)>
+            <Live/>
+            <Text lesson=lesson author=author/>
+            <Way lesson=lesson/>
+            <PlayArea stage=nodes.stage files=true trouble=trouble/>
+            <Corner/>
+            <Drawers lesson=lesson nodes=nodes/>
+            <Inspected/>
+            <Story lesson=lesson/>
+            <Moments/>
+        </main>
+    }
+}
+
+/// Returns a button that closes a panel.
+fn close(close: impl Fn() + 'static) -> AnyView {
+    view! { <Close close=Box::new(close)/> }
+}

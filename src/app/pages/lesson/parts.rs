@@ -1,0 +1,188 @@
+//! The parts of a step: text, the lesson's own actions, questions and tasks. Finished ones take little room.
+
+use leptos::prelude::*;
+
+use crate::view::model::lesson::{AskView, ChoiceView, Doing, GoalView, LessonItem, Verdict};
+use crate::view::{LessonCommand, PlayerCommand};
+
+use super::inline::{plain, words};
+use super::text::show_open_part;
+use crate::app::actions::command_link::whole_words;
+use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
+use crate::app::state::handle::Ctx;
+use crate::app::widgets::icon::Icon;
+
+/// The length in characters from which a command is folded.
+const LONG_COMMAND: usize = 110;
+/// The length of the longest list of actions that is not folded.
+const LONGEST_LIST: usize = 2;
+
+/// Draws a part of a step. `is_old` is true if another question or task has come since.
+pub(super) fn draw(ctx: Ctx, item: LessonItem, is_old: bool) -> AnyView {
+    match item {
+        LessonItem::Paragraph(text) => view! { <p>{words(ctx, text)}</p> },
+        LessonItem::List(points) => view! {
+            <ul class="points">{points.into_iter().map(|text| view! { <li>{words(ctx, text)}</li> }).collect_view()}</ul>
+        },
+        LessonItem::Does(doings) => done_by_lesson(ctx, doings),
+        LessonItem::Ask(asked) => ask(ctx, asked, is_old),
+        LessonItem::Goal(set) => goal(ctx, set),
+    }
+}
+
+/// Returns the lesson's own actions. Each command can be put into the console, to try it in another way.
+fn done_by_lesson(ctx: Ctx, doings: Vec<Doing>) -> AnyView {
+    let count = doings.len();
+    let rows = doings.into_iter().map(|doing| match doing {
+        Doing::Typed(line) => {
+            let shown = whole_words(&line);
+            let begins = line.char_indices().nth(LONG_COMMAND).map(|_| beginning(&line));
+            let take = move |_| ctx.prompt.set(Some(line.clone()));
+            let title = "Put this command into the console";
+            let button = view! { <button type="button" class="typed" title=title on:click=on_click(take)>{shown}</button> };
+            match begins {
+                Some(begins) => view! { <li><details class="long"><summary>{begins}</summary>{button}</details></li> },
+                None => view! { <li>{button}</li> },
+            }
+        }
+        Doing::Said(text) => view! { <li>{text}</li> },
+        Doing::Fault(text) => view! { <li class="fault">{Icon::Bolt.view()}{text}</li> },
+    });
+    let list = view! { <ul class="does" aria-label="What happens">{rows.collect_view()}</ul> };
+    if count <= LONGEST_LIST {
+        return list.into_any();
+    }
+    view! {
+        <details class="fold">
+            <summary>{format!("What the lesson does here, in {count} steps")}</summary>
+            {list}
+        </details>
+    }
+}
+
+/// Returns the first words of a command that is too long.
+fn beginning(line: &str) -> String {
+    let options = line.find(" --").unwrap_or(line.len());
+    format!("{} …", line.get(..options).unwrap_or(line))
+}
+
+fn ask(ctx: Ctx, asked: AskView, is_old: bool) -> AnyView {
+    let AskView { item, question, choices, is_open, declined, verdict } = asked;
+    if verdict.is_some() && is_old {
+        // After a wrong answer, both the answer and the truth are shown.
+        let (wrong, right): (Vec<ChoiceView>, Vec<ChoiceView>) = choices
+            .into_iter()
+            .filter(|choice| choice.right == Some(true) || choice.chosen)
+            .partition(|choice| choice.right != Some(true));
+        let said = |choice: ChoiceView| {
+            view! { <span class="said">"You said: "<s>{plain(choice.label)}</s></span> }
+        };
+        let wrong = wrong.into_iter().map(said).collect_view();
+        let right = right.into_iter().map(|choice| plain(choice.label)).collect_view();
+        return view! {
+            <div class="settled">
+                <p>{words(ctx, question)}{wrong}<b><span class="tick" aria-hidden="true">"✓ "</span>{right}</b></p>
+            </div>
+        };
+    }
+    let name = format!("question-{item}");
+    let labelled = name.clone();
+    let waits = is_open && !declined && choices.iter().all(|choice| !choice.chosen);
+    let decline = move |_| ctx.send(PlayerCommand::Lesson(LessonCommand::Choose(item, None)));
+    let choices = choices.into_iter().enumerate();
+    let choices = choices.map(|(n, choice)| one_choice(ctx, item, n, choice, waits)).collect_view();
+    view! {
+        <div class="sheet ask" class:open=waits role="group" aria-labelledby=labelled data-testid="ask">
+            <h3 id=name>{words(ctx, question)}</h3>
+            {choices}
+            {waits
+                .then(|| view! { <button type="button" class="btn ghost" on:click=on_click(decline)>"Just show me"</button> })}
+            {verdict
+                .map(|verdict| {
+                    let told = match verdict {
+                        Verdict::Right => "That's right.",
+                        Verdict::Wrong => "Not quite. Here is what happened.",
+                        Verdict::Seen => "Here is what happened.",
+                    };
+                    view! { <p class="verdict" role="status">{told}</p> }
+                })}
+        </div>
+    }
+}
+
+fn one_choice(ctx: Ctx, item: usize, n: usize, choice: ChoiceView, waits: bool) -> AnyView {
+    let ChoiceView { label, chosen, right } = choice;
+    let is_right = right == Some(true);
+    let choose = move |_| ctx.send(PlayerCommand::Lesson(LessonCommand::Choose(item, Some(n))));
+    view! {
+        <button
+            type="button"
+            class="choice"
+            class:chosen=chosen
+            class:right=is_right
+            class:wrong=chosen && right == Some(false)
+            aria-pressed=chosen.to_string()
+            aria-disabled=(!waits).to_string()
+            on:click=on_click(move |event| if waits { choose(event) })
+        >
+            <b aria-hidden="true">{if is_right { "✓" } else { "" }}</b>
+            <span>{plain(label)}</span>
+            {is_right.then(|| view! { <span class="unseen">"This is what happened."</span> })}
+        </button>
+    }
+}
+
+fn goal(ctx: Ctx, set: GoalView) -> AnyView {
+    let GoalView { task, hint, reached, is_being_done, .. } = set;
+    if reached {
+        return view! {
+            <p class="settled" data-testid="goal" role="status">
+                <span class="tick" aria-hidden="true">"✓"</span>
+                <span><span class="unseen">"Done: "</span>{words(ctx, task)}</span>
+            </p>
+        };
+    }
+    let shown = RwSignal::new(false);
+    let can_hint = hint.is_some();
+    // Shown once everything that was tried has been played.
+    let missed = Memo::new(move |_| {
+        let frame = ctx.frame.read();
+        !frame.transport.playing && frame.lesson.as_ref().is_some_and(|view| view.has_tried)
+    });
+    let do_it = move |_| ctx.send(PlayerCommand::Lesson(LessonCommand::DoIt));
+    view! {
+        <div class="sheet goal" class:open=!is_being_done role="group" aria-label="Your turn" data-testid="goal">
+            <p class="your-turn">"Your turn"</p>
+            <h3>{words(ctx, task)}</h3>
+            <p class="goal__missed" role="status">
+                {reactive_view(move || {
+                    (missed.get() && !is_being_done).then_some("Not there yet. Keep going, or take this step again.")
+                })}
+            </p>
+            <div class="goal__help" hidden=is_being_done>
+                {can_hint
+                    .then(|| {
+                        view! {
+                            <button
+                                type="button"
+                                class="btn"
+                                aria-expanded=reactive_attr(move || shown.get().to_string())
+                                on:click=on_click(move |_| {
+                                    shown.update(|shown| *shown = !*shown);
+                                    // The hint should be in view.
+                                    request_animation_frame(|| _ = show_open_part());
+                                })
+                            >
+                                "Hint"
+                            </button>
+                        }
+                    })}
+                <button type="button" class="btn ghost" on:click=on_click(do_it)>"Do it for me"</button>
+            </div>
+            {reactive_view(move || {
+                let hint = hint.clone().filter(|_| shown.get());
+                hint.map(|text| view! { <p class="hint">{words(ctx, text)}</p> })
+            })}
+        </div>
+    }
+}

@@ -1,0 +1,260 @@
+//! The column of text. Old text stays; new text is scrolled to gently, and the part that belongs to the
+//! moment on the stage is marked.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+
+use crate::view::PlayerCommand;
+use crate::view::model::lesson::{LessonItem, LessonView, NextStep};
+
+use super::code::CodePanel;
+use super::navigation::Ending;
+use super::{Shown, parts};
+use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
+use crate::app::state::handle::Ctx;
+
+/// The distance between a part that is scrolled to and the edge, in pixels.
+const MARGIN: f64 = 18.0;
+
+/// The text of the step.
+#[component]
+pub(super) fn Text(
+    /// The lesson.
+    lesson: Shown,
+    /// True if failed conditions are shown, for the lesson's author.
+    author: bool,
+) -> impl IntoView {
+    let ctx = expect_context::<Ctx>();
+    let column = NodeRef::<Div>::new();
+    let below = RwSignal::new(None::<&'static str>);
+    let look = move || {
+        if let Some(column) = column.get_untracked() {
+            below.set(what_is_below(&column));
+        }
+    };
+    let heading = Memo::new(move |_| {
+        let view = lesson.get()?;
+        let title = view.steps.get(view.step)?.title.clone();
+        Some((view.step, view.steps.len(), title))
+    });
+    let count = Memo::new(move |_| lesson.get().map_or(0, |view| view.items.len()));
+    let here = Memo::new(move |_| lesson.get()?.here);
+    let changed = Memo::new(move |_| lesson.get().is_some_and(|view| view.has_changed_world));
+    let trouble = Memo::new(move |_| {
+        lesson.get().filter(|_| author).map(|view| view.trouble.clone()).unwrap_or_default()
+    });
+    let news = Memo::new(move |_| lesson.get().map(|view| News::of(&view)));
+    effect(move |before: Option<Option<News>>| {
+        let before = before.flatten();
+        let news = news.get().map(|news| news.after(before));
+        if let (Some(news), Some(column)) = (news, column.get()) {
+            // After the new parts have been drawn.
+            request_animation_frame(move || {
+                news.show(before, &column);
+                look();
+            });
+        }
+        news
+    });
+    view! {
+        <section class="text" aria-label="Lesson">
+            // Above the column, so that it is in view wherever the reader is.
+            {reactive_view(move || changed.get().then(|| changed_world(ctx)))}
+            <div class="read" class:still=ctx.reduced_motion node_ref=column on:scroll=move |_| look() data-testid="beat" tabindex="0" role="region" aria-label="This step">
+                {reactive_view(move || {
+                    let waiting = heading.with(Option::is_none);
+                    waiting.then(|| view! { <p class="quiet" role="status">"Loading the lesson…"</p> })
+                })}
+                <h2>{reactive_view(move || heading.get().map(|(_, _, title)| title))}</h2>
+                <p class="unseen" role="status" aria-live="polite" data-testid="beat-live">
+                    {reactive_view(move || heading.get().map(|(n, of, title)| format!("Step {} of {of}: {title}", n + 1)))}
+                </p>
+                {reactive_view(move || {
+                    let step = heading.get().map(|(n, ..)| n);
+                    (0..count.get()).map(|n| part(ctx, lesson, here, step, n)).collect_view()
+                })}
+                {reactive_view(move || {
+                    let all = trouble.get().into_iter();
+                    all.map(|why| view! { <p class="trouble">{why}</p> }).collect_view()
+                })}
+                <Ending lesson=lesson/>
+                <CodePanel lesson=lesson/>
+            </div>
+            {reactive_view(move || {
+                let go = move |_| {
+                    if let Some(column) = column.get_untracked() {
+                        read_on(&column);
+                    }
+                };
+                below.get().map(|what| view! { <button type="button" class="below" data-testid="below" on:click=on_click(go)>{what}" ↓"</button> })
+            })}
+        </section>
+    }
+}
+
+/// Returns the note that the lesson has switched to its own cluster.
+fn changed_world(ctx: Ctx) -> AnyView {
+    let back = move |_| ctx.send(PlayerCommand::Undo);
+    view! {
+        <p class="own-cluster" role="status" data-testid="changed">
+            "Your changes don't fit this step, so the lesson goes on without them. "
+            <button type="button" class="word" on:click=on_click(back)>"Bring them back"</button>
+        </p>
+    }
+}
+
+/// Draws a part of the step. It is drawn anew when it changes, not when another one does.
+fn part(
+    ctx: Ctx,
+    lesson: Shown,
+    here: Memo<Option<usize>>,
+    step: Option<usize>,
+    n: usize,
+) -> AnyView {
+    let item = Memo::new(move |_| {
+        let view = lesson.get().filter(|view| Some(view.step) == step)?;
+        let wants = |item: &LessonItem| matches!(item, LessonItem::Ask(_) | LessonItem::Goal(_));
+        let is_old = view.items.iter().skip(n + 1).any(wants);
+        Some((view.items.get(n)?.clone(), is_old))
+    });
+    view! {
+        <div class="part" class:here=reactive_attr(move || here.get() == Some(n))>
+            {reactive_view(move || item.get().map(|(item, is_old)| parts::draw(ctx, item, is_old)))}
+        </div>
+    }
+}
+
+/// The state of the text that decides what to scroll to.
+#[derive(Debug, Clone, Copy, PartialEq)]
+struct News {
+    step: usize,
+    items: usize,
+    answered: usize,
+    attend: Option<usize>,
+    here: Option<usize>,
+    is_end: bool,
+    /// True if the lesson waits for the reader.
+    waits: bool,
+    /// The first item that the reader has not read yet.
+    unread: usize,
+}
+
+impl News {
+    fn of(view: &LessonView) -> Self {
+        let answered =
+            |item: &&LessonItem| matches!(item, LessonItem::Ask(ask) if ask.verdict.is_some());
+        Self {
+            step: view.step,
+            items: view.items.len(),
+            answered: view.items.iter().filter(answered).count(),
+            attend: view.attend,
+            here: view.here,
+            is_end: view.next == NextStep::End,
+            waits: view.next != NextStep::Engine,
+            unread: 0,
+        }
+    }
+
+    /// Returns it with the first unread item, given the state before.
+    fn after(self, before: Option<Self>) -> Self {
+        let unread = match before.filter(|before| before.step == self.step) {
+            // The reader's last action, and its result.
+            Some(before) if before.waits && (before.items < self.items || !self.waits) => {
+                before.items.saturating_sub(1)
+            }
+            Some(before) => before.unread.min(self.items),
+            None => 0,
+        };
+        Self { unread, ..self }
+    }
+
+    /// Scrolls to the new parts, as little as is needed. If they do not fit, their beginning is shown.
+    fn show(self, before: Option<Self>, column: &web_sys::HtmlElement) {
+        let same_step = before.filter(|before| before.step == self.step);
+        let Some(before) = same_step else {
+            return column.set_scroll_top(0);
+        };
+        let (first, last) = if self.items > before.items || self.is_end != before.is_end {
+            (self.unread, self.attend.unwrap_or(self.items))
+        } else if self.here != before.here {
+            let here = self.here.unwrap_or(0);
+            (here, here)
+        } else {
+            return;
+        };
+        let first = part_at(column, first.min(last));
+        // For an answered question, scroll to the answer.
+        let verdict =
+            first.as_ref().and_then(|part| part.query_selector(".verdict").ok().flatten());
+        let first = verdict.or(first);
+        let last = if self.is_end {
+            column.query_selector(".ending").ok().flatten()
+        } else {
+            part_at(column, last)
+        };
+        if let (Some(first), Some(last)) = (first, last) {
+            bring(column, &first, &last);
+        }
+    }
+}
+
+fn part_at(column: &web_sys::HtmlElement, n: usize) -> Option<web_sys::Element> {
+    let found = column.query_selector_all(".part").ok()?.get(u32::try_from(n).ok()?)?;
+    found.dyn_into().ok()
+}
+
+/// Scrolls to the range between two elements; the first is visible in any case.
+fn bring(column: &web_sys::HtmlElement, first: &web_sys::Element, last: &web_sys::Element) {
+    let edge = column.get_bounding_client_rect();
+    let now = f64::from(column.scroll_top());
+    let top = first.get_bounding_client_rect().top() - edge.top() + now - MARGIN;
+    let bottom = last.get_bounding_client_rect().bottom() - edge.top() + now + MARGIN;
+    let wanted = now.max(bottom - edge.height()).min(top).max(0.0);
+    if (wanted - now).abs() >= 1.0 {
+        column.set_scroll_top(wanted.round() as i32);
+    }
+}
+
+/// Returns a word for the parts below the edge of the column, if there are any.
+fn what_is_below(column: &web_sys::HtmlElement) -> Option<&'static str> {
+    let edge = column.get_bounding_client_rect().bottom();
+    // The frame around a question may be cut off.
+    let is_below =
+        |element: &web_sys::Element| element.get_bounding_client_rect().bottom() > edge + MARGIN;
+    if open_part(column).is_some_and(|open| is_below(&open)) {
+        return Some("Your turn");
+    }
+    let parts = column.query_selector_all(".part, .ending, .code-card:not([hidden])").ok()?;
+    let last = parts.get(parts.length().checked_sub(1)?)?.dyn_into().ok()?;
+    is_below(&last).then_some("More")
+}
+
+/// Returns the open question or task.
+fn open_part(column: &web_sys::HtmlElement) -> Option<web_sys::Element> {
+    column.query_selector(".sheet.open").ok().flatten()
+}
+
+/// Scrolls down by one page.
+fn read_on(column: &web_sys::HtmlElement) {
+    let page = f64::from(column.client_height()) - 3.0 * MARGIN;
+    column.set_scroll_top(column.scroll_top() + page as i32);
+}
+
+/// Scrolls to the open question or task, and returns it.
+pub(super) fn show_open_part() -> Option<web_sys::Element> {
+    let column = document().query_selector(".read").ok().flatten()?.dyn_into().ok()?;
+    let open = open_part(&column)?;
+    let hint = open.query_selector(".hint").ok().flatten();
+    bring(&column, hint.as_ref().unwrap_or(&open), &open);
+    Some(open)
+}
+
+/// Scrolls to the open question or task, and puts the focus on it.
+pub(super) fn go_to_open_part() {
+    let Some(open) = show_open_part() else { return };
+    let button = open.query_selector(".choice, .btn").ok().flatten();
+    if let Some(button) = button.and_then(|b| b.dyn_into::<web_sys::HtmlElement>().ok()) {
+        let _ = button.focus();
+    }
+}

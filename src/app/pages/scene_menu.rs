@@ -1,0 +1,38 @@
+//! The menu of scenes.
+
+use leptos::prelude::*;
+use leptos::tachys::dom::event_target_value;
+
+use crate::world::scenes;
+
+use crate::app::erased::view;
+use crate::app::state::handle::Ctx;
+
+/// The menu of scenes. Another scene is another page, so the state of this one stays in the browser's
+/// history.
+#[component]
+pub(crate) fn SceneMenu() -> impl IntoView {
+    let ctx = expect_context::<Ctx>();
+    let here = ctx.scene().map_or("", |scene| scene.name);
+    view! {
+        <select
+            class="scenes"
+            aria-label="Scene"
+            data-testid="scenes"
+            on:change=move |event| {
+                let name = event_target_value(&event);
+                if scenes::find(&name).is_some() {
+                    let _ = window().location().set_href(&format!("?scene={name}"));
+                }
+            }
+        >
+            {here.is_empty().then(|| view! { <option value="" selected=true>"Custom clusters"</option> })}
+            {scenes::ALL
+                .iter()
+                .map(|scene| {
+                    view! { <option value=scene.name selected=scene.name == here>{scene.title}</option> }
+                })
+                .collect_view()}
+        </select>
+    }
+}

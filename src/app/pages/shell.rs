@@ -1,0 +1,211 @@
+//! The choice of the page: the start page, a lesson or the sandbox; and the keys that work everywhere.
+
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+
+use crate::lesson::link::Link;
+use crate::view::PlayerCommand;
+
+use super::help::Help;
+use super::lesson::{LessonPage, Nodes, follow, turn_back};
+use super::sandbox::Sandbox;
+use super::start::Start;
+use crate::app::actions::faults;
+use crate::app::actions::present;
+use crate::app::actions::share::Share;
+use crate::app::browser::focus;
+use crate::app::browser::theme::{Theme, prefers_reduced_motion};
+use crate::app::browser::url_options::{Options, is_framed};
+use crate::app::erased::{Memo, effect, reactive_view, view};
+use crate::app::state::autosave;
+use crate::app::state::catalog::{self, Lessons};
+use crate::app::state::handle::Ctx;
+use crate::app::state::keys::{KeyAction, Panel, action_of};
+use crate::app::state::overlays::Tools;
+use crate::app::state::panels::Panels;
+use crate::app::state::viewport::is_narrow;
+
+/// The whole page.
+#[component]
+pub(crate) fn Shell() -> impl IntoView {
+    let options = Options::read();
+    let theme = Theme::initial(options.theme.as_deref());
+    theme.show();
+    let reduced = options.reduce_motion || prefers_reduced_motion();
+    match Ctx::new(&options, reduced) {
+        Ok(ctx) => {
+            let theme = RwSignal::new(theme);
+            // A page in a frame always shows a scene, not the start page.
+            if options.is_start() && !is_framed() {
+                view! { <Start ctx=ctx theme=theme/> }
+            } else {
+                view! { <Page ctx=ctx options=options theme=theme/> }
+            }
+        }
+        Err(error) => view! {
+            <p class="broken" role="alert">{format!("The scene cannot be shown: {error}.")}</p>
+        },
+    }
+}
+
+#[component]
+fn Page(ctx: Ctx, options: Options, theme: RwSignal<Theme>) -> impl IntoView {
+    provide_context(ctx);
+    let tools = Tools::new();
+    provide_context(tools);
+    let (embed, author) = (options.embed, options.author);
+    let closed = || RwSignal::new(false);
+    let panels = Panels {
+        left: closed(),
+        right: closed(),
+        diagram: closed(),
+        help: closed(),
+        share: closed(),
+        lessons: closed(),
+    };
+    // A link that was made in a lesson leads back into it, once its file is loaded.
+    let link = options.state.as_deref().and_then(|text| Link::decode(text).ok());
+    let link = link.filter(|link| link.lesson.is_some());
+    let place = link.as_ref().and_then(|link| link.lesson.clone());
+    let lesson = place.map(|place| place.file).or(options.lesson);
+    let loading = RwSignal::new(lesson.is_some());
+    let in_lesson = Memo::new(move |_| loading.get() || ctx.frame.read().lesson.is_some());
+    let trouble = RwSignal::new(None::<String>);
+    if let Some(name) = lesson {
+        let file = if name.ends_with(".md") { name } else { format!("{name}.md") };
+        leptos::task::spawn_local(async move {
+            trouble.set(catalog::begin(ctx, &file, link).await.err());
+            loading.set(false);
+        });
+    }
+    let characters = RwSignal::new(true);
+    let console_open = ctx.output;
+    let nodes = Nodes { stage: NodeRef::new(), diagram: NodeRef::new(), console: NodeRef::new() };
+    crate::app::state::viewport::watch(ctx, nodes.stage, nodes.diagram);
+    focus::watch();
+    autosave::watch(ctx, panels, console_open);
+    // On a small screen, the effect of an action should be in view, and so should what was selected.
+    effect(move |_| {
+        let opened = tools.form.with(Option::is_some) || panels.right.get();
+        if opened && is_narrow() && !ctx.presenting.get_untracked() {
+            panels.left.set(false);
+        }
+    });
+    // A talk begins with the stage alone.
+    effect(move |before: Option<bool>| {
+        let presenting = ctx.presenting.get();
+        if presenting && before == Some(false) {
+            [panels.left, panels.right, panels.diagram].iter().for_each(|panel| panel.set(false));
+        }
+        presenting
+    });
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
+            return;
+        }
+        // In a frame, keys count only while the focus is inside.
+        if is_framed() && !document().has_focus().unwrap_or(true) {
+            return;
+        }
+        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+        let Some(action) = action_of(&event.key(), event.shift_key(), characters.get_untracked())
+        else {
+            return;
+        };
+        if let Some(target) = &target
+            && is_typing(target, &event.key())
+        {
+            return;
+        }
+        match action {
+            // At the end of a demonstration, a remote control leads to the next one.
+            KeyAction::Command(PlayerCommand::NextPart)
+                if ctx.presenting.get_untracked() && follow() => {}
+            KeyAction::Command(PlayerCommand::PreviousPart)
+                if ctx.presenting.get_untracked() && turn_back(ctx) => {}
+            KeyAction::Command(command) => {
+                tools.menu.set(None);
+                ctx.send(command);
+            }
+            KeyAction::Help => panels.help.update(|open| *open = !*open),
+            KeyAction::Console => {
+                // In a talk, it is hidden until then.
+                console_open.set(true);
+                ctx.prompt.set(Some(String::new()));
+            }
+            KeyAction::Present => present::toggle(ctx),
+            KeyAction::Panel(panel) => {
+                let open = match panel {
+                    Panel::Text => panels.left,
+                    Panel::Inspector => panels.right,
+                    Panel::Diagram => panels.diagram,
+                    Panel::Console => console_open,
+                };
+                open.update(|open| *open = !*open);
+            }
+            KeyAction::Actions => focus_first_action(),
+            KeyAction::Faults => faults::toggle(),
+            KeyAction::Escape if tools.cutting.get_untracked() => tools.cutting.set(false),
+            KeyAction::Escape if ctx.presenting.get_untracked() => present::present(ctx, false),
+            KeyAction::Escape => {
+                panels.left.set(false);
+                panels.right.set(false);
+                ctx.send(PlayerCommand::Select(None));
+            }
+        }
+        present::fill(ctx);
+        event.prevent_default();
+    };
+    let handle = window_event_listener(leptos::ev::keydown, on_key);
+    on_cleanup(move || handle.remove());
+    view! {
+        <div class="page" class:embed=embed class:in-lesson=move || in_lesson.get() class:present=ctx.presenting>
+            <a class="skip" href="#stage">"Skip to the play area"</a>
+            {reactive_view(move || {
+                let console = console_open;
+                if in_lesson.get() {
+                    view! { <LessonPage embed author theme panels nodes console trouble/> }
+                } else {
+                    view! { <Sandbox embed theme panels nodes console trouble/> }
+                }
+            })}
+            {(!embed)
+                .then(|| {
+                    view! {
+                        <Help open=panels.help characters=characters/>
+                        <Share open=panels.share/>
+                        <Lessons open=panels.lessons/>
+                    }
+                })}
+        </div>
+    }
+}
+
+/// Returns whether the key belongs to the focused element: text fields take all keys, sliders and lists the
+/// arrows, buttons the space bar.
+fn is_typing(target: &web_sys::Element, key: &str) -> bool {
+    let tag = target.tag_name().to_ascii_lowercase();
+    let kind = target.get_attribute("type").unwrap_or_default();
+    if target.closest("dialog[open]").ok().flatten().is_some() {
+        return key != "?";
+    }
+    // The keys of a remote control step wherever the focus is.
+    if matches!(key, "PageDown" | "PageUp") {
+        return false;
+    }
+    match tag.as_str() {
+        "textarea" => true,
+        "input" if kind == "range" || kind == "checkbox" => key != "Escape" && key != "?",
+        "input" => true,
+        "select" => key != "Escape",
+        "button" | "a" => key == " " || key == "Enter",
+        _ => false,
+    }
+}
+
+fn focus_first_action() {
+    let button = document().query_selector(".insp__actions button").ok().flatten();
+    if let Some(button) = button.and_then(|b| b.dyn_into::<web_sys::HtmlElement>().ok()) {
+        let _ = button.focus();
+    }
+}

@@ -1,0 +1,243 @@
+//! The console: a prompt for the `nats` command language.
+
+use leptos::html::{Div, Input as InputElement};
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use crate::console::{LineKind, State};
+
+use crate::app::actions::command_link::runnable;
+use crate::app::browser::download::save;
+use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
+use crate::app::state::handle::Ctx;
+use crate::app::widgets::icon::Icon;
+
+/// The console panel.
+#[component]
+pub(crate) fn Console(
+    /// The input element, so that a key can focus it.
+    input: NodeRef<InputElement>,
+    /// True if the output is shown.
+    open: RwSignal<bool>,
+) -> impl IntoView {
+    let ctx = expect_context::<Ctx>();
+    let line = RwSignal::new(String::new());
+    let options = RwSignal::new(Vec::<String>::new());
+    let output = NodeRef::<Div>::new();
+    let printed = Memo::new(move |_| {
+        ctx.console.track();
+        ctx.printed()
+            .into_iter()
+            .map(|(entry, output)| {
+                let running = matches!(output.state, State::Running | State::Listening);
+                let lines: Vec<(LineKind, String)> =
+                    output.lines.into_iter().map(|line| (line.kind, line.text)).collect();
+                // A downloaded object can be saved.
+                let got = (!running).then(|| ctx.got_by(entry.position)).flatten();
+                let got = got.map(|(name, _)| (entry.position, name));
+                let (client, typed) = entry.prompt();
+                (client.to_owned(), typed.to_owned(), lines, running, got)
+            })
+            .collect::<Vec<_>>()
+    });
+    // The line that a lesson is about is marked and scrolled to.
+    let wanted = Memo::new(move |_| ctx.frame.read().lesson.as_ref()?.line.clone());
+    let is_wanted =
+        move |text: &str| wanted.with(|wanted| wanted.as_ref().is_some_and(|it| text.contains(it)));
+    effect(move |_| {
+        printed.track();
+        wanted.track();
+        open.track();
+        if let Some(output) = output.get() {
+            request_animation_frame(move || show_last(&output));
+        }
+    });
+    effect(move |_| {
+        let Some(text) = ctx.prompt.get() else { return };
+        ctx.prompt.set(None);
+        // An empty text only puts the cursor there.
+        if !text.is_empty() {
+            line.set(text);
+        }
+        open.set(true);
+        // In a lesson the console may become visible only now.
+        request_animation_frame(move || {
+            if let Some(input) = input.get_untracked() {
+                let _ = input.focus();
+            }
+        });
+    });
+    let console_client = Memo::new(move |_| {
+        ctx.console.track();
+        ctx.frame.track();
+        ctx.console_client()
+    });
+    let submit = move || {
+        let text = line.get_untracked();
+        options.set(Vec::new());
+        if !text.trim().is_empty() {
+            open.set(true);
+            line.set(String::new());
+            ctx.enter(&text);
+        }
+    };
+    let complete = move || {
+        let text = line.get_untracked();
+        let (start, found, common) = ctx.complete(&text);
+        if !common.is_empty() && start <= text.len() {
+            line.set(format!("{}{common}", &text[..start]));
+        }
+        options.set(if found.len() > 1 { found } else { Vec::new() });
+    };
+    let on_key = move |event: web_sys::KeyboardEvent| match event.key().as_str() {
+        "Enter" => {
+            event.prevent_default();
+            submit();
+        }
+        "Tab" if !event.shift_key() && !line.get_untracked().is_empty() => {
+            event.prevent_default();
+            complete();
+        }
+        "ArrowUp" | "ArrowDown" => {
+            event.prevent_default();
+            let older = event.key() == "ArrowUp";
+            if let Some(found) = ctx.recall(&line.get_untracked(), older) {
+                line.set(found);
+            }
+        }
+        "c" if event.ctrl_key() => ctx.interrupt(),
+        "Escape" => {
+            options.set(Vec::new());
+            open.set(false);
+            if let Some(input) = input.get_untracked() {
+                let _ = input.blur();
+            }
+        }
+        _ => {}
+    };
+    view! {
+        <section class="console" class:open=reactive_attr(move || open.get()) aria-label="Console">
+            <div
+                class="console__out"
+                node_ref=output
+                data-testid="console-output"
+                role="log"
+                tabindex="0"
+                aria-label="Console output"
+                hidden=reactive_attr(move || !open.get())
+            >
+                <p class="console__line hint" hidden=reactive_attr(move || !printed.with(Vec::is_empty))>
+                    "The nats command line. Try: stream ls · help"
+                </p>
+                {reactive_view(move || {
+                    printed
+                        .get()
+                        .into_iter()
+                        .map(|(client, typed, lines, running, got)| {
+                            view! {
+                                <div class="console__entry">
+                                    <div class="console__typed">
+                                        <span class="console__prompt">{format!("{client}>")}</span>
+                                        {typed}
+                                    </div>
+                                    {lines
+                                        .into_iter()
+                                        .map(|(kind, text)| {
+                                            let class = match kind {
+                                                LineKind::Plain => "console__line",
+                                                LineKind::Error => "console__line error",
+                                                LineKind::Hint => "console__line hint",
+                                            };
+                                            let marked = is_wanted(&text);
+                                            let text = match kind {
+                                                LineKind::Hint => runnable(ctx, &text),
+                                                _ => text.into_any(),
+                                            };
+                                            view! { <div class=class class:marked=marked>{text}</div> }
+                                        })
+                                        .collect_view()}
+                                    {got.map(|(position, name)| save_button(ctx, position, &name))}
+                                    {running.then(|| view! { <div class="console__line hint">"…"</div> })}
+                                </div>
+                            }
+                        })
+                        .collect_view()
+                })}
+            </div>
+            <div class="console__options" hidden=reactive_attr(move || options.with(Vec::is_empty)) data-testid="console-options">
+                {reactive_view(move || options.get().into_iter().map(|option| view! { <span>{option}</span> }).collect_view())}
+            </div>
+            <div class="console__row">
+                <label class="console__label" for="console-input">
+                    <span class="console__client">{reactive_view(move || format!("{}> ", console_client.get()))}</span>
+                    "nats"
+                </label>
+                <input
+                    id="console-input"
+                    class="console__input"
+                    type="text"
+                    autocomplete="off"
+                    autocapitalize="off"
+                    spellcheck="false"
+                    placeholder="stream ls   (help lists all commands, Tab completes)"
+                    node_ref=input
+                    prop:value=reactive_attr(move || line.get())
+                    on:input=move |event| {
+                        options.set(Vec::new());
+                        line.set(event_target_value(&event));
+                    }
+                    on:keydown=on_key
+                    on:focus=move |_| open.set(true)
+                />
+                <button
+                    type="button"
+                    class="console__toggle"
+                    aria-expanded=reactive_attr(move || open.get().to_string())
+                    aria-label=reactive_attr(move || if open.get() { "Hide the console output" } else { "Show the console output" })
+                    title=reactive_attr(move || if open.get() { "Hide the output" } else { "Show the output" })
+                    on:click=on_click(move |_| open.update(|open| *open = !*open))
+                >
+                    {Icon::Up.view()}
+                </button>
+                <span class="status" data-testid="status">
+                    {reactive_view(move || {
+                        ctx.frame
+                            .with(|frame| {
+                                let status = &frame.status;
+                                format!("seed {} · {} events · {}", status.seed, status.events, status.digest)
+                            })
+                    })}
+                </span>
+            </div>
+        </section>
+    }
+}
+
+/// Scrolls to the last command: to its end, or to its beginning if not all of it fits, or to the marked line
+/// in it.
+fn show_last(output: &web_sys::HtmlElement) {
+    let find = |what: &str| output.query_selector(what).ok().flatten();
+    let end = output.scroll_height() - output.client_height();
+    let top = |element: web_sys::Element| {
+        let edge = output.get_bounding_client_rect().top();
+        output.scroll_top() + (element.get_bounding_client_rect().top() - edge) as i32
+    };
+    let marked = find(".console__entry:last-child .marked").map(top);
+    let marked = marked.map(|top| top - output.client_height() / 2);
+    let begins = marked.or_else(|| find(".console__entry:last-child").map(|last| top(last) - 6));
+    output.set_scroll_top(begins.map_or(end, |begins| begins.min(end)));
+}
+
+/// Returns the button that saves the object downloaded by a line.
+fn save_button(ctx: Ctx, position: u64, name: &str) -> AnyView {
+    let download = move |_| {
+        if let Some((name, chunks)) = ctx.got_by(position) {
+            spawn_local(save(name, chunks, Box::new(|_| true)));
+        }
+    };
+    view! {
+        <button type="button" class="btn" data-testid="console-save" on:click=on_click(download)>
+            {format!("Download {name}")}
+        </button>
+    }
+}

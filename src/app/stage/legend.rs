@@ -1,0 +1,207 @@
+//! The legend: the meaning of shapes and colours on the stage, and the traffic that is shown.
+
+use leptos::prelude::*;
+
+use crate::view::model::{Entry, Legend as Words, Sign};
+use crate::view::{Class, PlayerCommand};
+
+use super::shape_path;
+use crate::app::actions::faults::FaultList;
+use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
+use crate::app::state::handle::Ctx;
+use crate::app::widgets::icon::Icon;
+use crate::app::widgets::popover::Popover;
+
+/// Returns a small picture of a sign: its outline and its classes.
+const fn picture(sign: Sign) -> (&'static str, &'static str) {
+    match sign {
+        Sign::Leader => ("M-5.5 4l1.8-8 3.7 4.5L3.7-4l1.8 8z", "sign crown"),
+        Sign::ClusterLeader => {
+            ("M0-5.5l1.6 3.4 3.7.5-2.7 2.6.7 3.7L0 3l-3.3 1.7.7-3.7-2.7-2.6 3.7-.5z", "sign crown")
+        }
+        Sign::Copy => ("M-6-1.2h12v2.4h-12z", "sign level"),
+        Sign::Dead => ("M-4.5-4.5l9 9M4.5-4.5l-9 9", "sign fault"),
+        Sign::Paused => ("M-6 4.5l3-9M-1.5 4.5l3-9M3 4.5l3-9", "sign hatch"),
+        Sign::Consumer => ("M0-5l5 9h-10z", "sign crown"),
+        Sign::AckPending => ("M-5.5-5.5h11v11h-5", "sign hatch"),
+        Sign::Acknowledged => ("M-6 2.5h12", "sign acked"),
+        Sign::Cut => ("M-7 0h4M3 0h4M-3-4v8M3-4v8", "sign fault"),
+        Sign::Flow => ("M-7 0h9M1.5-3.5l5 3.5-5 3.5z", "sign flow"),
+        Sign::Damaged => ("M-5-5h10V5H-5zM1.5-5l-3 4h3l-3 6", "sign fault marker"),
+        Sign::Kept => ("M-5-5h6l4 4v6h-10z", "sign flow"),
+        Sign::Appended => ("M-5-5h10V5H-5z", "sign appended"),
+        Sign::Removed => ("M-5-5h10V5H-5z", "sign removed"),
+        Sign::Old => ("M-5-5h10V5H-5z", "sign old"),
+        Sign::Marker => ("M-5-5h10V5H-5z", "sign marker"),
+        Sign::Orphan => ("M-5-5h10V5H-5zM-3 3l6-6", "sign fault marker"),
+        Sign::Lost => ("M0-5.5a5.5 5.5 0 1 0 .1 0zM-2.5-2.5l5 5M2.5-2.5l-5 5", "sign fault"),
+    }
+}
+
+/// The button that opens the legend and the traffic filter.
+#[component]
+pub(crate) fn LegendButton() -> impl IntoView {
+    let ctx = expect_context::<Ctx>();
+    let classes = Memo::new(move |_| ctx.frame.read().classes.clone());
+    let words: Memo<Words> = Memo::new(move |_| ctx.frame.read().stage.legend.clone());
+    let button = view! {
+        <span class="legend__word">"Legend"</span>
+        {reactive_view(move || {
+            let classes = classes.get();
+            let line = words.with(|words| words.line(|class| classes.contains(&(class, true))));
+            line.into_iter()
+                .map(|entry| {
+                    let (picture, name) = match entry {
+                        Entry::Traffic(class) => (sample(class).into_any(), class.label()),
+                        Entry::Sign(of) => (sign(of).into_any(), of.words().0),
+                    };
+                    view! { <span class="legend__item">{picture}{name}</span> }
+                })
+                .collect_view()
+        })}
+    };
+    view! {
+        <Popover class="legend" button=button>
+            <fieldset class="legend__part">
+                <legend class="kick">"Traffic that is shown"</legend>
+                {reactive_view(move || {
+                    classes
+                        .get()
+                        .into_iter()
+                        .map(|(class, shown)| {
+                            view! {
+                                <label class="check">
+                                    <input
+                                        type="checkbox"
+                                        prop:checked=shown
+                                        on:change=move |event| {
+                                            let show = event_target_checked(&event);
+                                            ctx.send(PlayerCommand::ShowClass(class, show));
+                                        }
+                                    />
+                                    {sample(class)}
+                                    {class.label()}
+                                    <small>{class.meaning()}</small>
+                                </label>
+                            }
+                        })
+                        .collect_view()
+                })}
+            </fieldset>
+            <div class="legend__part">
+                <p class="kick">"Signs"</p>
+                {reactive_view(move || {
+                    words.with(|words| words.signs.iter().map(|of| explained(*of)).collect_view())
+                })}
+                {reactive_view(move || {
+                    words.with(|words| (!words.subjects.is_empty()).then(|| subjects(words)))
+                })}
+            </div>
+        </Popover>
+    }
+}
+
+/// The row under the stage; it opens to show everything.
+#[component]
+pub(crate) fn Legend(
+    /// True if it has a link that opens the page outside the frame.
+    embed: bool,
+) -> impl IntoView {
+    let ctx = expect_context::<Ctx>();
+    view! {
+        <div class="legend-row">
+            <LegendButton/>
+            {inner(ctx)}
+            <FaultList/>
+            {embed.then(|| out(ctx))}
+        </div>
+    }
+}
+
+/// Returns a sign with its name and its meaning.
+fn explained(of: Sign) -> AnyView {
+    let (name, means) = of.words();
+    let class = if of == Sign::ClusterLeader { "check legend__star" } else { "check" };
+    view! { <p class=class>{sign(of)}{name}<small>{means}</small></p> }
+}
+
+/// Returns the colours of messages in streams.
+fn subjects(words: &Words) -> AnyView {
+    let rows = words.subjects.iter().map(|(tone, subjects)| {
+        let square = view! {
+            <svg class="sample" viewBox="-7 -7 14 14" width="12" height="12" aria-hidden="true">
+                <path d="M-5-5h10V5H-5z" fill=tone.var()></path>
+            </svg>
+        };
+        view! { <p class="check mono">{square}{subjects.clone()}</p> }
+    });
+    view! {
+        <p class="kick">"Messages in streams, by subject"</p>
+        {rows.collect_view()}
+    }
+}
+
+/// Returns the switch for Raft traffic and heartbeats; it is between on and off if a part of them is shown.
+fn inner(ctx: Ctx) -> AnyView {
+    let shown = Memo::new(move |_| ctx.frame.read().inner);
+    let pressed = move || match shown.get() {
+        None => "mixed",
+        Some(true) => "true",
+        Some(false) => "false",
+    };
+    view! {
+        <button
+            type="button"
+            class="legend__inner"
+            aria-pressed=reactive_attr(pressed)
+            title="Show or hide Raft and heartbeats (H)"
+            data-testid="inner"
+            on:click=on_click(move |_| ctx.send(PlayerCommand::ToggleInner))
+        >
+            <i class="legend__lamp" aria-hidden="true"></i>
+            <span>"Raft"<span class="legend__more">" and heartbeats"</span></span>
+        </button>
+    }
+}
+
+/// Returns the link from a frame to the current moment on a page of its own. Its address is computed when it
+/// is about to be used.
+pub(crate) fn out(ctx: Ctx) -> AnyView {
+    let address = RwSignal::new("./".to_owned());
+    let look = move || address.set(crate::app::actions::share::address("", &ctx.link()));
+    view! {
+        <a
+            class="legend__out"
+            href=address
+            target="_blank"
+            rel="noopener"
+            on:pointerenter=move |_| look()
+            on:focus=move |_| look()
+            on:click=move |_| look()
+        >
+            <span class="legend__words">"Open in the sandbox"</span>
+            {Icon::Share.view()}
+        </a>
+    }
+}
+
+/// Returns a small picture of a class's shape.
+fn sample(class: Class) -> impl IntoView {
+    let tone = class.token().var();
+    let (d, fill) = shape_path(class.shape(), 4.5);
+    let fill = if fill { tone.clone() } else { "none".to_owned() };
+    view! {
+        <svg class="sample" viewBox="-7 -7 14 14" width="12" height="12" aria-hidden="true">
+            <path d=d fill=fill stroke=tone></path>
+        </svg>
+    }
+}
+
+fn sign(of: Sign) -> impl IntoView {
+    let (d, class) = picture(of);
+    view! {
+        <svg class="sample" viewBox="-7 -7 14 14" width="12" height="12" aria-hidden="true">
+            <path class=class d=d></path>
+        </svg>
+    }
+}

@@ -1,0 +1,487 @@
+//! The only place that controls the player: commands in, frames out, and the animation loop.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use gloo_timers::callback::Timeout;
+use leptos::prelude::*;
+
+use crate::client::object::File;
+use crate::client::{Client, OpId};
+
+use crate::console::{Entry, Form, Output};
+use crate::kernel::ProcId;
+use crate::lesson::Lesson;
+use crate::lesson::link::{Link, SceneRef};
+use crate::view::actions::run_until;
+use crate::view::actions::table::{self, Offer};
+use crate::view::query::calls::{Calls, calls};
+use crate::view::query::files::{self, FilePanel};
+use crate::view::{Entity, Frame, Player, PlayerCommand};
+use crate::world::scenes::{self, Scene};
+use crate::world::{Input, Topology, TopologyError, World};
+
+use super::initial_world::{Opening, tell_what_differs};
+use super::progress::{self, Progress};
+use super::session::Kept;
+use crate::app::browser::url_options::{Options, presented};
+
+/// The pause between two slices of background work, in milliseconds, so that the page stays responsive.
+const PREPARE_EVERY_MS: u32 = 25;
+/// The number of engine steps in such a slice.
+const PREPARE_STEPS: u32 = 200;
+/// The longest time between two pictures that is played, in milliseconds. After a longer gap, the page was
+/// hidden.
+const LONGEST_GAP_MS: f64 = 100.0;
+
+/// The player, and the scene it began in.
+struct Engine {
+    /// The scene in which the session began.
+    scene: SceneRef,
+    player: Player,
+    last_ms: Option<f64>,
+    looping: bool,
+    /// True while it works ahead because nothing moves.
+    preparing: bool,
+    /// The panels that were open in the session that is being restored.
+    panels: String,
+}
+
+/// A handle to the engine, for every component.
+#[derive(Clone, Copy)]
+pub(crate) struct Ctx {
+    /// The frame to draw.
+    pub(crate) frame: RwSignal<Arc<Frame>>,
+    /// The number of changes of the console's output.
+    pub(crate) console: RwSignal<u64>,
+    /// True if motion is reduced.
+    pub(crate) reduced_motion: RwSignal<bool>,
+    /// The place of the language of all code in [`crate::samples::Language::ALL`].
+    pub(crate) language: RwSignal<usize>,
+    /// True in the mode for talks.
+    pub(crate) presenting: RwSignal<bool>,
+    /// True if that mode has asked for the full screen.
+    pub(crate) filled: RwSignal<bool>,
+    /// A command that was started elsewhere on the page, to be completed in the console.
+    pub(crate) prompt: RwSignal<Option<String>>,
+    /// True if the console's output is shown.
+    pub(crate) output: RwSignal<bool>,
+    /// Files that were dropped on a store on the stage, for the panel of that store.
+    pub(crate) dropped: RwSignal<Option<(Entity, web_sys::FileList)>, LocalStorage>,
+    engine: StoredValue<Engine, LocalStorage>,
+}
+
+impl Ctx {
+    /// Opens the scene or session in the page's address.
+    pub(crate) fn new(options: &Options, reduced_motion: bool) -> Result<Self, TopologyError> {
+        let Opening { mut player, scene, panels } = Opening::new(options)?;
+        player.command(PlayerCommand::SetReducedMotion(reduced_motion));
+        let frame = RwSignal::new(Arc::new(player.frame()));
+        let (last_ms, looping, preparing) = (None, false, false);
+        let engine = Engine { scene, player, last_ms, looping, preparing, panels };
+        Ok(Self {
+            frame,
+            console: RwSignal::new(0),
+            reduced_motion: RwSignal::new(reduced_motion),
+            language: RwSignal::new(super::language::remembered()),
+            presenting: RwSignal::new(presented().unwrap_or(options.present)),
+            filled: RwSignal::new(false),
+            prompt: RwSignal::new(None),
+            output: RwSignal::new(false),
+            dropped: RwSignal::new_local(None),
+            engine: StoredValue::new_local(engine),
+        })
+    }
+
+    /// Returns the built-in scene it began in, if it is one.
+    pub(crate) fn scene(self) -> Option<&'static Scene> {
+        self.engine.with_value(|engine| match &engine.scene {
+            SceneRef::Named(name) => scenes::find(name),
+            SceneRef::Own(_) => None,
+        })
+    }
+
+    /// Begins a lesson at the step the learner has reached, in place of the current world.
+    pub(crate) fn begin_lesson(self, lesson: Arc<Lesson>) -> Result<(), TopologyError> {
+        let scene = SceneRef::Own(Box::new(lesson.beginning()?));
+        let step = match progress::progress(lesson.order) {
+            Some(Progress::Step(step, of)) if of == lesson.steps.len() => step.saturating_sub(1),
+            _ => 0,
+        };
+        self.show_lesson(scene, Player::for_lesson_at(lesson, step)?);
+        Ok(())
+    }
+
+    /// Returns to a lesson as it was before the page was reloaded. False if it was not shown then.
+    pub(crate) fn reopen_lesson(self, lesson: &Arc<Lesson>) -> bool {
+        let player =
+            progress::kept_state(lesson.order).and_then(|state| Player::reopen(lesson, &state));
+        let Some((player, beginning)) = player.zip(lesson.beginning().ok()) else { return false };
+        self.show_lesson(SceneRef::Own(Box::new(beginning)), player);
+        true
+    }
+
+    /// Stores the state of the lesson for a reload.
+    pub(crate) fn keep_lesson(self, key: &str) {
+        if let Some(state) = self.engine.with_value(|engine| engine.player.lesson_state()) {
+            progress::keep_state(key, &state);
+        }
+    }
+
+    /// Resumes the lesson of a shared session, at its place or beside it.
+    pub(crate) fn resume_lesson(
+        self,
+        lesson: Arc<Lesson>,
+        link: &Link,
+    ) -> Result<(), TopologyError> {
+        let scene = SceneRef::Own(Box::new(lesson.beginning()?));
+        let Some(place) = &link.lesson else { return Ok(()) };
+        if scene != link.scene {
+            self.engine.update_value(|engine| {
+                engine.player.tell(
+                    "The lesson has changed since this link was made. You see what was shared, \
+                     without the lesson."
+                        .to_owned(),
+                );
+            });
+            self.publish();
+            return Ok(());
+        }
+        let mut player = Player::resume(lesson, place, &link.inputs(), link.position)?;
+        tell_what_differs(link, &mut player);
+        self.show_lesson(scene, player);
+        Ok(())
+    }
+
+    fn show_lesson(self, scene: SceneRef, mut player: Player) {
+        player.command(PlayerCommand::SetReducedMotion(self.reduced_motion.get_untracked()));
+        self.engine.update_value(|engine| {
+            player.command(PlayerCommand::SetHints(engine.player.view.hints));
+            engine.scene = scene;
+            engine.player = player;
+        });
+        self.publish();
+    }
+
+    /// Returns the panels that were open in the session that this browser kept: a `1` for each.
+    pub(crate) fn kept_panels(self) -> String {
+        self.engine.with_value(|engine| engine.panels.clone())
+    }
+
+    /// Returns the session for this browser, with everything that follows this moment. A lesson is kept by
+    /// itself.
+    pub(crate) fn session(self, panels: String) -> Option<Kept> {
+        self.engine.with_value(|engine| {
+            let (player, timeline) = (&engine.player, &engine.player.playback.timeline);
+            if player.playback.lesson.play().is_some() || player.is_restoring() {
+                return None;
+            }
+            let (link, position) = match player.playback.left_script() {
+                // After a reload, a talk goes on.
+                Some((inputs, left)) => {
+                    let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
+                    (Link::up_to(engine.scene.clone(), inputs, end), left)
+                }
+                None => (engine.link(timeline.history.head()), timeline.world().position()),
+            };
+            Some(Kept { link, position, panels, selection: player.view.selection.clone() })
+        })
+    }
+
+    /// Begins the scene again; nothing of the session is left.
+    pub(crate) fn start_afresh(self) {
+        let link = self.engine.with_value(|engine| engine.link(engine.player.world()));
+        if let Ok(world) = link.world() {
+            self.show_lesson(link.scene, Player::new(world));
+        }
+    }
+
+    /// Returns the conditions to run to that make sense for the selected thing.
+    pub(crate) fn untils(self) -> Vec<run_until::Suggestion> {
+        self.engine.with_value(|engine| {
+            run_until::suggestions(engine.player.world(), engine.player.view.selection.as_ref())
+        })
+    }
+
+    /// Returns the sentence for the event at a position of this branch.
+    pub(crate) fn story_of(self, position: u64) -> Option<String> {
+        self.engine.with_value(|engine| engine.player.story_of(position))
+    }
+
+    /// Returns the text of a link to the current moment.
+    pub(crate) fn link(self) -> String {
+        self.engine.with_value(|engine| {
+            let playback = &engine.player.playback;
+            let timeline = &playback.timeline;
+            let link = engine.link(timeline.world());
+            link.in_lesson(playback.lesson.place(timeline)).encode()
+        })
+    }
+
+    /// Returns the text of a link to the beginning of this branch, with everything that follows; none in a
+    /// lesson, which has an address of its own.
+    pub(crate) fn whole_link(self) -> Option<String> {
+        self.engine.with_value(|engine| {
+            let (timeline, lesson) =
+                (&engine.player.playback.timeline, &engine.player.playback.lesson);
+            let start = timeline.history.start_position();
+            let link = || engine.link(timeline.history.head()).from_start(start).encode();
+            lesson.play().is_none().then(link)
+        })
+    }
+
+    /// Gives the player a command.
+    pub(crate) fn send(self, command: PlayerCommand) {
+        self.engine.update_value(|engine| {
+            engine.player.command(command);
+        });
+        self.publish();
+    }
+
+    /// Gives the world an input.
+    pub(crate) fn act(self, input: Input) {
+        self.send(PlayerCommand::Act(input));
+    }
+
+    /// Returns the selected thing, without subscribing to changes.
+    pub(crate) fn selection(self) -> Option<Entity> {
+        self.frame.with_untracked(|frame| frame.selection.clone())
+    }
+
+    /// Returns the input that changes the latency of the selected link by one step: down if `less`, else up.
+    pub(crate) fn nearer(self, less: bool) -> Option<Input> {
+        self.frame.with_untracked(|frame| frame.tuner.as_ref()?.step(less))
+    }
+
+    /// Selects something.
+    pub(crate) fn select(self, entity: Option<Entity>) {
+        self.send(PlayerCommand::Select(entity));
+    }
+
+    /// Selects the newest stream of this name.
+    pub(crate) fn select_stream(self, name: &str) {
+        let found = self.engine.with_value(|engine| {
+            let streams = engine.player.world().streams();
+            let own = streams.iter().filter(|stream| **stream.name == *name);
+            let newest =
+                own.max_by_key(|stream| stream.best().map(|copy| copy.stream.created()))?;
+            Some(Entity::Stream { cluster: newest.cluster, name: Arc::clone(newest.name) })
+        });
+        self.select(found);
+    }
+
+    /// Returns the calls to show as code.
+    pub(crate) fn calls(self) -> Calls {
+        self.engine.with_value(|engine| {
+            calls(engine.player.world(), engine.player.view.selection.as_ref())
+        })
+    }
+
+    /// Returns the file panel of the selected thing.
+    pub(crate) fn files(self) -> Option<FilePanel> {
+        self.engine.with_value(|engine| {
+            files::panel(engine.player.world(), engine.player.view.selection.as_ref())
+        })
+    }
+
+    /// Returns the file panel of a store that need not be selected.
+    pub(crate) fn files_of(self, store: &Entity) -> Option<FilePanel> {
+        self.engine.with_value(|engine| files::panel(engine.player.world(), Some(store)))
+    }
+
+    /// Makes a file available to console commands.
+    pub(crate) fn offer(self, file: Arc<File>) {
+        self.engine.update_value(|engine| engine.player.playback.timeline.offer(&file));
+    }
+
+    /// Makes a client do something, and returns the number of that operation.
+    pub(crate) fn operate(self, client: ProcId, input: Input) -> Option<OpId> {
+        let next = self
+            .engine
+            .with_value(|engine| engine.player.world().client(client).map(Client::next_op));
+        self.act(input);
+        next
+    }
+
+    /// Returns the result of a client's download, once it has ended.
+    pub(crate) fn got(self, client: ProcId, op: OpId) -> Option<files::Got> {
+        self.engine.with_value(|engine| files::got(engine.player.world(), client, op))
+    }
+
+    /// Returns the object that was downloaded by the console line typed at this position: its name and its
+    /// chunks.
+    pub(crate) fn got_by(self, position: u64) -> Option<(String, Vec<Bytes>)> {
+        self.engine.with_value(|engine| {
+            let got = engine.player.playback.timeline.got_by(position)?;
+            Some((got.info.name.clone(), got.chunks.clone()))
+        })
+    }
+
+    /// Runs a line of the console.
+    pub(crate) fn enter(self, line: &str) {
+        self.engine.update_value(|engine| {
+            if let Some(topology) = engine.player.enter(line) {
+                engine.leave_for(topology);
+            }
+        });
+        self.publish();
+    }
+
+    /// Runs a line that was not typed, and shows the console with it.
+    pub(crate) fn run(self, line: &str) {
+        self.output.set(true);
+        self.enter(line);
+    }
+
+    /// Returns the actions that a thing offers, with their labels.
+    pub(crate) fn offers(self, entity: &Entity) -> Vec<(String, Offer)> {
+        self.engine.with_value(|engine| {
+            let player = &engine.player;
+            table::offers(player.world(), entity, player.playback.timeline.console_client())
+        })
+    }
+
+    /// Returns the form of an action.
+    pub(crate) fn form(self, offer: Offer, entity: &Entity) -> Option<Form> {
+        self.engine.with_value(|engine| {
+            let player = &engine.player;
+            table::form(
+                player.world(),
+                offer,
+                entity,
+                None,
+                player.playback.timeline.console_client(),
+            )
+        })
+    }
+
+    /// Returns the form that copies a stream to another place.
+    pub(crate) fn copy_form(self, from: &Entity, to: &Entity) -> Option<Form> {
+        self.engine.with_value(|engine| {
+            let player = &engine.player;
+            table::copy(player.world(), from, to, player.playback.timeline.console_client())
+        })
+    }
+
+    /// Returns the output of every console line with this text at this moment, oldest first.
+    pub(crate) fn outputs(self, line: &str) -> Vec<Output> {
+        let printed = self.printed().into_iter();
+        printed.filter(|(entry, _)| entry.line == line).map(|(_, output)| output).collect()
+    }
+
+    /// Interrupts the console's latest line.
+    pub(crate) fn interrupt(self) {
+        self.engine.update_value(|engine| engine.player.interrupt());
+        self.publish();
+    }
+
+    /// Returns the completions of a console line: the start of the word, the options, and their common
+    /// beginning.
+    pub(crate) fn complete(self, line: &str) -> (usize, Vec<String>, String) {
+        self.engine.with_value(|engine| {
+            let completion = engine.player.playback.timeline.complete(line);
+            let common = completion.common().to_owned();
+            (completion.start, completion.options, common)
+        })
+    }
+
+    /// Returns the client whose connection the console uses by default.
+    pub(crate) fn console_client(self) -> String {
+        self.engine.with_value(|engine| engine.player.playback.timeline.console_client().to_owned())
+    }
+
+    /// Returns whether this is the client at whose console lines are typed.
+    pub(crate) fn is_typist(self, entity: &Entity) -> bool {
+        let Entity::App(process) = entity else { return false };
+        self.engine.with_value(|engine| {
+            engine.player.world().name(*process) == engine.player.playback.timeline.console_client()
+        })
+    }
+
+    /// Returns the console line before or after the one shown.
+    pub(crate) fn recall(self, current: &str, older: bool) -> Option<String> {
+        let mut line = None;
+        self.engine
+            .update_value(|engine| line = engine.player.playback.timeline.recall(current, older));
+        line
+    }
+
+    /// Returns the console's lines with their output at this moment.
+    pub(crate) fn printed(self) -> Vec<(Entry, Output)> {
+        self.engine.with_value(|engine| engine.player.printed())
+    }
+
+    /// Publishes the player's state, and starts the animation loop if there is something to play.
+    fn publish(self) {
+        let mut start = false;
+        self.engine.update_value(|engine| {
+            self.frame.set(Arc::new(engine.player.frame()));
+            if engine.player.is_active() && !engine.looping {
+                engine.looping = true;
+                engine.last_ms = None;
+                start = true;
+            }
+        });
+        self.console.update(|count| *count += 1);
+        if start {
+            request_animation_frame(move || self.tick());
+        }
+        self.prepare(false);
+    }
+
+    /// Lets the player work ahead while nothing moves, one slice at a time.
+    fn prepare(self, again: bool) {
+        let (mut more, mut changed) = (false, false);
+        self.engine.try_update_value(|engine| {
+            if again || !engine.preparing {
+                let before = engine.player.playback.lesson.version();
+                more = engine.player.playback.prepare(PREPARE_STEPS);
+                engine.preparing = more;
+                changed = engine.player.playback.lesson.version() != before;
+            }
+        });
+        // The lesson has moved to its own cluster.
+        if changed {
+            self.publish();
+        }
+        if more {
+            Timeout::new(PREPARE_EVERY_MS, move || self.prepare(true)).forget();
+        }
+    }
+
+    /// Plays one picture of the animation.
+    fn tick(self) {
+        let now = window().performance().map_or(0.0, |clock| clock.now());
+        let mut more = false;
+        self.engine.try_update_value(|engine| {
+            let gap = engine.last_ms.map_or(16.0, |last| now - last);
+            engine.last_ms = Some(now);
+            engine.player.tick(gap.clamp(0.0, LONGEST_GAP_MS));
+            more = engine.player.is_active();
+            engine.looping = more;
+            self.frame.set(Arc::new(engine.player.frame()));
+        });
+        self.console.update(|count| *count += 1);
+        if more {
+            request_animation_frame(move || self.tick());
+        }
+    }
+}
+
+impl Engine {
+    /// Returns the link of this branch to the moment of a world.
+    fn link(&self, world: &World) -> Link {
+        Link::new(self.scene.clone(), self.player.playback.timeline.inputs(), world)
+    }
+
+    /// Shows another world. Like another scene, it is a new page.
+    fn leave_for(&mut self, topology: Topology) {
+        match World::new(topology.clone()) {
+            Ok(world) => {
+                let link = Link::new(SceneRef::Own(Box::new(topology)), &[], &world).encode();
+                let _ = window().location().set_href(&format!("?s={link}"));
+            }
+            Err(why) => self.player.tell(why.to_string()),
+        }
+    }
+}

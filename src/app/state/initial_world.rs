@@ -1,0 +1,97 @@
+//! The first world of the page: the scene or the shared session in its address.
+
+use crate::lesson::link::{Link, LinkError, SceneRef};
+use crate::view::query::files;
+use crate::view::{Player, is_talk};
+use crate::world::{TopologyError, World, scenes};
+
+use super::session::Kept;
+use crate::app::browser::url_options::Options;
+
+/// A player at its first moment.
+pub(crate) struct Opening {
+    /// The player. If the address is invalid, its notice says why.
+    pub(crate) player: Player,
+    /// The scene in which it begins.
+    pub(crate) scene: SceneRef,
+    /// The open panels of the session that this browser kept.
+    pub(crate) panels: String,
+}
+
+impl Opening {
+    /// Opens the session that this browser kept, or the scene or session in the address.
+    pub(crate) fn new(options: &Options) -> Result<Self, TopologyError> {
+        let kept = Kept::find(options);
+        if let Some(opening) = kept.as_deref().and_then(|text| Self::restored(text, options)) {
+            return Ok(opening);
+        }
+        let mut opening = Self::addressed(options)?;
+        if kept.is_some() {
+            opening.player.tell("Your last session cannot be restored.".to_owned());
+        }
+        Ok(opening)
+    }
+
+    /// Opens the scene or session in the address; if that is impossible, the first scene with a notice.
+    fn addressed(options: &Options) -> Result<Self, TopologyError> {
+        if let Some(text) = &options.state {
+            return match shared(text) {
+                Ok(opening) => Ok(opening),
+                Err(error) => Self::default_with(format!("The link cannot be opened: {error}.")),
+            };
+        }
+        let Some(name) = &options.scene else { return Self::named(scenes::ALL[0].name) };
+        if scenes::named(name).is_some() {
+            return Self::named(name);
+        }
+        let known: Vec<&str> = scenes::ALL.iter().map(|scene| scene.name).collect();
+        let known = known.join(", ");
+        Self::default_with(format!("There is no scene called {name:?}. The scenes are: {known}."))
+    }
+
+    fn named(name: &str) -> Result<Self, TopologyError> {
+        let topology = scenes::named(name).unwrap_or_else(scenes::one_order);
+        let player = Player::new(World::new(topology)?);
+        Ok(Self { player, scene: SceneRef::Named(name.to_owned()), panels: String::new() })
+    }
+
+    /// Opens the session that this browser kept, if its world still exists.
+    fn restored(text: &str, options: &Options) -> Option<Self> {
+        let Kept { link, position, panels, selection } = Kept::read(text)?;
+        // After a reload, a talk is still one.
+        let shared = options.state.as_deref().and_then(|text| Link::decode(text).ok());
+        let talk = shared.is_some_and(|link| is_talk(&link.inputs(), link.position));
+        let mut player = Player::restore(&link, position, talk).ok()?;
+        player.view.selection = selection;
+        tell_of_files(&link, &mut player);
+        Some(Self { player, scene: link.scene, panels })
+    }
+
+    fn default_with(notice: String) -> Result<Self, TopologyError> {
+        let mut opening = Self::named(scenes::ALL[0].name)?;
+        opening.player.tell(notice);
+        Ok(opening)
+    }
+}
+
+/// Opens the session of a share link.
+fn shared(text: &str) -> Result<Opening, LinkError> {
+    let link = Link::decode(text)?;
+    let mut player = Player::replay(link.world()?, &link.inputs(), Some(link.position));
+    tell_what_differs(&link, &mut player);
+    Ok(Opening { player, scene: link.scene, panels: String::new() })
+}
+
+/// Shows a notice if a shared session differs from the original.
+pub(crate) fn tell_what_differs(link: &Link, player: &mut Player) {
+    tell_of_files(link, player);
+    player.compare(link);
+}
+
+/// Shows a notice that names the user's own files in a session, which a link does not contain.
+fn tell_of_files(link: &Link, player: &mut Player) {
+    let inputs = link.inputs();
+    if let Some(told) = files::missing(inputs.iter().map(|logged| &logged.input)) {
+        player.tell(told);
+    }
+}

@@ -1,0 +1,13 @@
+//! The state that components share: the handle of the player, open panels, and what the browser stores.
+
+pub(crate) mod autosave;
+pub(crate) mod catalog;
+pub(crate) mod handle;
+pub(crate) mod initial_world;
+pub(crate) mod keys;
+pub(crate) mod language;
+pub(crate) mod overlays;
+pub(crate) mod panels;
+pub(crate) mod progress;
+pub(crate) mod session;
+pub(crate) mod viewport;

@@ -1,0 +1,64 @@
+//! The actions on the page that open something first: a menu, a form, or a cut over the stage.
+
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+
+use crate::console::Form;
+use crate::view::Entity;
+use crate::view::actions::table::Offer;
+use crate::world::Input;
+
+use super::handle::Ctx;
+
+/// The open menu and form, and the cut that is being drawn.
+#[derive(Clone, Copy)]
+pub(crate) struct Tools {
+    /// True while a cut is being drawn over the stage.
+    pub(crate) cutting: RwSignal<bool>,
+    /// True if traffic is dropped silently, not cut with a TCP reset.
+    pub(crate) silent: RwSignal<bool>,
+    /// The place of the open menu of the selected thing.
+    pub(crate) menu: RwSignal<Option<(f64, f64)>>,
+    /// The open form.
+    pub(crate) form: RwSignal<Option<Form>>,
+}
+
+impl Tools {
+    /// Creates the state without a menu, a form or a cut.
+    pub(crate) fn new() -> Self {
+        let (cutting, silent) = (RwSignal::new(false), RwSignal::new(false));
+        Self { cutting, silent, menu: RwSignal::new(None), form: RwSignal::new(None) }
+    }
+
+    /// Closes the menu if it is open, and returns the focus to the stage.
+    pub(crate) fn close_menu(self) {
+        if self.menu.get_untracked().is_some() {
+            self.menu.set(None);
+            back_to_stage();
+        }
+    }
+
+    /// Gives the world the input that was chosen in the menu.
+    pub(crate) fn choose(self, ctx: Ctx, input: Input) {
+        self.close_menu();
+        ctx.act(input);
+    }
+
+    /// Does what a thing offers: at once, or once its form is filled in.
+    pub(crate) fn take(self, ctx: Ctx, offer: Offer, entity: &Entity) {
+        self.close_menu();
+        match ctx.form(offer, entity) {
+            Some(form) if form.asks() => self.form.set(Some(form)),
+            Some(form) => ctx.run(&form.line()),
+            None => {}
+        }
+    }
+}
+
+/// Returns the focus to the stage.
+pub(crate) fn back_to_stage() {
+    let stop = document().query_selector(".stage__svg [data-stop][tabindex=\"0\"]").ok().flatten();
+    if let Some(stop) = stop.and_then(|stop| stop.dyn_into::<web_sys::SvgElement>().ok()) {
+        let _ = stop.focus();
+    }
+}

@@ -1,0 +1,125 @@
+//! The size of the drawing area.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::Closure;
+
+use crate::view::{LayoutHints, PlayerCommand};
+
+use super::handle::Ctx;
+use crate::app::erased::{Memo, effect};
+
+/// The size that a cluster needs in a lesson or a talk; on a larger stage, everything is drawn larger.
+const LESSON: (f64, f64) = (640.0, 440.0);
+/// The same for the sandbox, where there is more to show.
+const SANDBOX: (f64, f64) = (800.0, 520.0);
+/// The largest factor.
+const LARGEST: f64 = 1.45;
+/// The factors in a talk, on a screen of 1920 by 1080. The least makes the smallest text 18 px high.
+const TALK: (f64, f64) = (1.65, 2.6);
+
+/// The width from which the inspector is beside the stage; below it, it covers the text. The style sheet has
+/// the same value.
+const ROOMY: f64 = 1200.0;
+
+/// The greatest width of a phone, where panels are sheets over each other, as in the style sheets.
+const PHONE: f64 = 700.0;
+
+fn width() -> f64 {
+    window().inner_width().ok().and_then(|width| width.as_f64()).unwrap_or(ROOMY)
+}
+
+/// Returns whether the window is so narrow that the inspector covers the text.
+pub(crate) fn is_narrow() -> bool {
+    width() < ROOMY
+}
+
+/// Returns whether the window is that of a phone.
+pub(crate) fn is_phone() -> bool {
+    width() <= PHONE
+}
+
+/// Gives the player the size of stage and diagram, now and whenever it changes.
+pub(crate) fn watch(ctx: Ctx, stage: NodeRef<Div>, diagram: NodeRef<Div>) {
+    let told = StoredValue::new_local(None::<LayoutHints>);
+    let tell = move || {
+        let Some(stage) = stage.get_untracked() else { return };
+        let mut hints = LayoutHints {
+            width: f64::from(stage.client_width()),
+            height: f64::from(stage.client_height()),
+            diagram_width: 0.0,
+            diagram_height: 0.0,
+        };
+        if hints.width < 1.0 || hints.height < 1.0 {
+            return;
+        }
+        if let Some(diagram) = diagram.get_untracked() {
+            hints.diagram_width = f64::from(diagram.client_width());
+            hints.diagram_height = f64::from(diagram.client_height());
+        }
+        let larger = larger(ctx, hints);
+        hints.width /= larger;
+        hints.height /= larger;
+        // In lessons, only the stage is larger.
+        if ctx.presenting.get_untracked() || untrack(|| clusters(ctx)).is_none() {
+            hints.diagram_width /= larger;
+            hints.diagram_height /= larger;
+        }
+        if told.get_value() != Some(hints) {
+            told.set_value(Some(hints));
+            ctx.send(PlayerCommand::SetHints(hints));
+        }
+    };
+    // Another world may need another size.
+    let clusters = Memo::new(move |_| clusters(ctx));
+    effect(move |_| {
+        clusters.get();
+        ctx.presenting.track();
+        request_animation_frame(tell);
+    });
+    let observer = StoredValue::new_local(None::<web_sys::ResizeObserver>);
+    effect(move |_| {
+        let Some(element) = stage.get() else { return };
+        let callback = Closure::<dyn FnMut()>::new(move || {
+            // After the layout in which this was called, so that it cannot loop.
+            request_animation_frame(tell);
+        });
+        if let Ok(watching) = web_sys::ResizeObserver::new(callback.as_ref().unchecked_ref()) {
+            watching.observe(&element);
+            if let Some(diagram) = diagram.get() {
+                watching.observe(&diagram);
+            }
+            observer.set_value(Some(watching));
+        }
+        // The page lives as long as the document.
+        callback.forget();
+        request_animation_frame(tell);
+    });
+}
+
+/// Returns the number of clusters in a lesson; none in the sandbox.
+fn clusters(ctx: Ctx) -> Option<usize> {
+    let frame = ctx.frame.read();
+    frame.lesson.as_ref().map(|_| frame.stage.clusters.len())
+}
+
+/// Returns the factor by which the stage is drawn larger than usual. Lessons have few things to show, and
+/// should be readable from the other side of a table; talks from the last row.
+fn larger(ctx: Ctx, room: LayoutHints) -> f64 {
+    let talk = ctx.presenting.get_untracked();
+    let lesson = untrack(|| clusters(ctx));
+    let clusters = ctx.frame.with_untracked(|frame| frame.stage.clusters.len());
+    let (across, down) = if clusters > 2 { (2.0, 2.0) } else { (clusters.max(1) as f64, 1.0) };
+    let (width, height) = if talk || lesson.is_some() { LESSON } else { SANDBOX };
+    let fits = (room.width / (width * across)).min(room.height / (height * down));
+    if !talk {
+        return fits.clamp(1.0, LARGEST);
+    }
+    let size = |size: Result<JsValue, JsValue>| size.ok().and_then(|size| size.as_f64());
+    let (wide, high) = (size(window().inner_width()), size(window().inner_height()));
+    let screen = (wide.unwrap_or(1920.0) / 1920.0).min(high.unwrap_or(1080.0) / 1080.0);
+    // Not clamped: where the limits are no constants, that brings the formatting of f64 into the module.
+    fits.min(TALK.1 * screen).max(TALK.0 * screen).max(1.0)
+}

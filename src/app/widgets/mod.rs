@@ -1,0 +1,7 @@
+//! Small components that know nothing of NATS: dialogs, popovers, icons, SVG drawings.
+
+pub(crate) mod dialog;
+pub(crate) mod drag_number;
+pub(crate) mod icon;
+pub(crate) mod popover;
+pub(crate) mod svg;

@@ -1,0 +1,74 @@
+//! Panels that open above their button: the legend, the list of branches. Escape and a press anywhere else
+//! close them.
+
+use crate::app::erased::{effect, reactive_attr, view};
+use leptos::html::Details;
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+
+/// A button with the panel that it opens.
+#[component]
+pub(crate) fn Popover(
+    /// Its class.
+    class: &'static str,
+    /// The contents of the button.
+    button: AnyView,
+    /// The name of the button, if it differs from its text.
+    #[prop(into, default = Signal::stored(None))]
+    name: Signal<Option<String>>,
+    /// A counter; the panel closes when it changes.
+    #[prop(default = RwSignal::new(0))]
+    done: RwSignal<u32>,
+    /// Set to true while the panel is open.
+    #[prop(default = RwSignal::new(false))]
+    open: RwSignal<bool>,
+    /// The contents of the panel.
+    children: Children,
+) -> impl IntoView {
+    let details = NodeRef::<Details>::new();
+    let close = move || {
+        let Some(details) = details.get_untracked().filter(|details| details.open()) else {
+            return;
+        };
+        details.set_open(false);
+        let button = details.query_selector("summary").ok().flatten();
+        if let Some(button) = button.and_then(|b| b.dyn_into::<web_sys::HtmlElement>().ok()) {
+            let _ = button.focus();
+        }
+    };
+    effect(move |before: Option<()>| {
+        done.track();
+        if before.is_some() {
+            close();
+        }
+    });
+    let outside = window_event_listener(leptos::ev::pointerdown, move |event| {
+        let Some(details) = details.get_untracked().filter(|details| details.open()) else {
+            return;
+        };
+        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Node>().ok());
+        if !details.contains(target.as_ref()) {
+            details.set_open(false);
+        }
+    });
+    on_cleanup(move || outside.remove());
+    view! {
+        <details
+            class=format!("popover {class}")
+            node_ref=details
+            on:toggle=move |_| open.set(details.get_untracked().is_some_and(|details| details.open()))
+            on:keydown=move |event| {
+                if event.key() == "Escape" && details.get_untracked().is_some_and(|details| details.open()) {
+                    event.prevent_default();
+                    event.stop_propagation();
+                    close();
+                }
+            }
+        >
+            <summary class="popover__button" aria-label=reactive_attr(move || name.get()) title=reactive_attr(move || name.get())>
+                {button}
+            </summary>
+            <div class="popover__panel">{children()}</div>
+        </details>
+    }
+}

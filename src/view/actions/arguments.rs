@@ -1,0 +1,293 @@
+//! The values that an action takes from the selected thing, by the names of the holes in its line.
+
+use std::str::from_utf8;
+use std::sync::Arc;
+
+use crate::client::Unanswered;
+use crate::client::kv::Operation;
+use crate::console::form::filled;
+use crate::console::{domain, literal, origin};
+use crate::nats::json::{text, to_value};
+use crate::world::bucket::{Kind, Object, ObjectStore, Place, Revision};
+use crate::world::{StreamView, World};
+
+use super::add_app::{cluster_of, stream_of};
+use crate::view::base::entity::Entity;
+use crate::view::query::stream_content::{StoredMessage, get, newest};
+
+/// The longest text that a form takes over from a message, in bytes.
+const LONGEST: usize = 2_000;
+
+/// A selected thing in its world.
+#[derive(Clone, Copy)]
+pub(crate) struct Selected<'a> {
+    world: &'a World,
+    entity: &'a Entity,
+    /// The client that runs the line.
+    console_client: &'a str,
+    /// Another thing that the action concerns.
+    other: Option<&'a Entity>,
+}
+
+impl<'a> Selected<'a> {
+    pub(crate) fn new(world: &'a World, entity: &'a Entity, console_client: &'a str) -> Self {
+        Self { world, entity, console_client, other: None }
+    }
+
+    /// Adds another thing that the action concerns.
+    pub(crate) const fn beside(self, other: Option<&'a Entity>) -> Self {
+        Self { other, ..self }
+    }
+
+    /// Replaces the holes in a text; nothing if one has no value.
+    pub(crate) fn filled(&self, text: &str) -> Option<String> {
+        filled(text, &|hole| self.value(hole))
+    }
+
+    /// Returns the value for a hole.
+    pub(crate) fn value(&self, hole: &str) -> Option<String> {
+        if let Some(field) = hole.strip_prefix('=') {
+            return self.setting(field);
+        }
+        if let Some(name) = hole.strip_prefix("new:") {
+            return Some(self.free(name));
+        }
+        let name = match (hole, self.entity) {
+            ("stream", _) => stream_of(self.entity)?,
+            ("bucket" | "store", _) => Kind::of_name(stream_of(self.entity)?)?.name(),
+            ("consumer", Entity::Consumer { name, .. }) => name,
+            ("app", Entity::App(process)) | ("server", Entity::Server(process)) => {
+                self.world.name(*process)
+            }
+            ("cluster", _) => &self.world.topology().clusters.get(self.place())?.name,
+            ("active" | "paused", Entity::Consumer { cluster, stream, name }) => {
+                let is_paused = self.world.consumer_info(*cluster, stream, name)?.paused;
+                if is_paused != (hole == "paused") {
+                    return None;
+                }
+                ""
+            }
+            _ => return self.text_for(hole),
+        };
+        Some(name.to_owned())
+    }
+
+    /// Returns the value for a hole that is not just a name.
+    fn text_for(&self, hole: &str) -> Option<String> {
+        Some(match hole {
+            "copy" => {
+                let stream = stream_of(self.entity)?;
+                let plain = || format!("{stream}-COPY");
+                let copy = Kind::of_name(stream).map(|kind| format!("{}-copy", kind.name()));
+                self.free(&copy.unwrap_or_else(plain))
+            }
+            "seq" => match self.entity {
+                Entity::Message { seq, .. } => seq.to_string(),
+                _ => return None,
+            },
+            "old" => self.older()?.to_string(),
+            "key" => match (self.entity, Place::of(&self.subject()?)?) {
+                (Entity::Message { .. }, Place::Key { key, .. }) => key.to_owned(),
+                _ => return None,
+            },
+            "object" => self.object()?.name,
+            "description" => self.object()?.info.description.unwrap_or_default(),
+            "headers" => {
+                let lines = self.object()?.info.header_lines().into_iter();
+                lines.map(|(name, value)| format!("{name}:{value}")).collect::<Vec<_>>().join("\n")
+            }
+            "received" => self.received()?.delivery.stream_seq.to_string(),
+            "from" => self.received()?.delivery.stream.to_string(),
+            "by" => self.received()?.delivery.consumer.to_string(),
+            "subject" => self.subject().unwrap_or_else(|| "hello".to_owned()),
+            "text" => self.text().unwrap_or_else(|| "hello".to_owned()),
+            "next" => next(&self.text()?),
+            "replicas" | "copies" => {
+                let at = if hole == "copies" { self.elsewhere() } else { self.place() };
+                let cluster = self.world.topology().clusters.get(at);
+                cluster.map_or(1, |cluster| cluster.servers.len().min(3)).to_string()
+            }
+            "domain" => domain(self.world, self.place()),
+            "elsewhere" => domain(self.world, self.elsewhere()),
+            "other" => self.other_stream()?,
+            "others" => self.other_stream().map(|_| String::new())?,
+            _ => return None,
+        })
+    }
+
+    /// Returns the name of the thing that an action is about, for its title.
+    pub(crate) fn name(&self) -> Option<String> {
+        let names = ["consumer", "key", "object", "bucket", "stream", "app", "server"];
+        names.iter().find_map(|hole| self.value(hole))
+    }
+
+    fn place(&self) -> usize {
+        cluster_of(self.world, self.entity).unwrap_or(0)
+    }
+
+    /// Returns the payload of the selected message, or the text that the application publishes. It is empty
+    /// if a form can't show all of it: what is missing would be lost.
+    fn text(&self) -> Option<String> {
+        match self.entity {
+            Entity::Message { cluster, stream, seq } => {
+                let view = self.world.stream(*cluster, stream)?;
+                let payload = &get(view.best()?.stream, *seq)?.payload;
+                let text = from_utf8(payload).ok().filter(|text| text.len() <= LONGEST);
+                Some(text.unwrap_or_default().to_owned())
+            }
+            Entity::App(process) => {
+                Some(self.world.client_spec(*process)?.publishes.as_ref()?.1.clone())
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the subject of the selected message, or one to publish on.
+    pub(crate) fn subject(&self) -> Option<String> {
+        // The first subject of the streams that fit.
+        let captured = |fits: &dyn Fn(&StreamView<'_>) -> bool| {
+            let streams = self.world.streams();
+            let config = streams.iter().filter(|view| fits(view)).find_map(|view| {
+                let config = view.config()?;
+                config.subjects.first()
+            });
+            config.map(|pattern| literal(pattern))
+        };
+        match self.entity {
+            Entity::Message { cluster, stream, seq } => {
+                let view = self.world.stream(*cluster, stream)?;
+                Some(get(view.best()?.stream, *seq)?.subject.to_string())
+            }
+            Entity::App(process) => match &self.world.client_spec(*process)?.publishes {
+                Some((subject, _)) => Some(subject.clone()),
+                None => captured(&|_| true),
+            },
+            Entity::Stream { cluster, name } => {
+                captured(&|view| view.cluster == *cluster && view.name == name)
+            }
+            _ => captured(&|view| view.cluster == self.place()),
+        }
+    }
+
+    /// Returns the revision that a key can be put back to: the selected one. If that has no value, or is the
+    /// current one, it is the one before.
+    fn older(&self) -> Option<u64> {
+        let Entity::Message { cluster, stream, seq } = self.entity else { return None };
+        let view = self.world.stream(*cluster, stream)?;
+        let stream = view.best()?.stream;
+        let subject = &get(stream, *seq)?.subject;
+        let mut revisions = newest(stream).filter(|message| message.subject == *subject);
+        revisions.next().filter(|current| current.seq >= *seq)?;
+        let has_value = |message: &Arc<StoredMessage>| {
+            message.seq <= *seq && Revision::of(message).operation == Operation::Put
+        };
+        revisions.find(|message| has_value(message)).map(|message| message.seq)
+    }
+
+    /// Returns the object that the selected message belongs to.
+    fn object(&self) -> Option<Object> {
+        let Entity::Message { cluster, stream, seq } = self.entity else { return None };
+        let view = self.world.stream(*cluster, stream)?;
+        let store = ObjectStore::of(view.best()?.stream);
+        let mut all = store.objects.into_iter();
+        all.find(|object| object.meta.seq == *seq || object.chunks.contains(seq))
+    }
+
+    /// Returns the last message that the typist has received and not answered.
+    fn received(&self) -> Option<Unanswered> {
+        let client = self.world.client(self.world.process(self.console_client)?)?;
+        let mut open = client.unanswered().into_iter().rev();
+        open.find(|one| match self.entity {
+            Entity::App(process) => self.world.name(*process) == self.console_client,
+            Entity::Consumer { stream, name, .. } => {
+                (&one.delivery.stream, &one.delivery.consumer) == (stream, name)
+            }
+            Entity::Message { stream, seq, .. } => {
+                one.delivery.stream == *stream && one.delivery.stream_seq == *seq
+            }
+            _ => false,
+        })
+    }
+
+    /// Returns a setting of the selected stream or consumer, as in its configuration.
+    fn setting(&self, name: &str) -> Option<String> {
+        let config = match self.entity {
+            Entity::Consumer { cluster, stream, name } => {
+                to_value(&**self.world.consumer(*cluster, stream, name)?.config()?)
+            }
+            _ => to_value(&**self.world.stream(self.place(), stream_of(self.entity)?)?.config()?),
+        };
+        Some(match config.get(name) {
+            None => String::new(),
+            Some(serde_json::Value::String(word)) => word.clone(),
+            Some(serde_json::Value::Array(all)) => {
+                let word = |value: &serde_json::Value| {
+                    value.as_str().map_or_else(|| text(value), str::to_owned)
+                };
+                let all: Vec<String> = all.iter().map(word).collect();
+                // Subjects stand in one line, sources in a line each.
+                all.join(if name == "subjects" { "," } else { "\n" })
+            }
+            Some(value) => text(value),
+        })
+    }
+
+    /// Returns this name, with a number if it is taken.
+    fn free(&self, name: &str) -> String {
+        let is_taken = |name: &str| {
+            let streams = self.world.streams();
+            let own = |stream: &str| {
+                Kind::of_name(stream).map_or(stream, Kind::name).eq_ignore_ascii_case(name)
+            };
+            streams.iter().any(|view| own(view.name))
+                || self.world.consumers().iter().any(|view| **view.name == *name)
+        };
+        let numbered = |n: u32| if n == 1 { name.to_owned() } else { format!("{name}-{n}") };
+        (1..).map(numbered).find(|name| !is_taken(name)).unwrap_or_default()
+    }
+
+    /// Returns the cluster in which a copy is useful: that of the other thing, or one with another domain.
+    fn elsewhere(&self) -> usize {
+        let mut clusters = 0..self.world.topology().clusters.len();
+        let own = self.place();
+        let is_other = |at: &usize| domain(self.world, *at) != domain(self.world, own);
+        let other = self.other.and_then(|other| cluster_of(self.world, other));
+        other.or_else(|| clusters.find(is_other)).unwrap_or(own)
+    }
+
+    /// Returns the other stream, or the first one that could be meant.
+    fn other_stream(&self) -> Option<String> {
+        if let Some(Entity::Stream { cluster, name }) = self.other {
+            return Some(origin(self.world, *cluster, name));
+        }
+        let own = stream_of(self.entity);
+        // Not a copy of this stream: each would copy from the other, for ever.
+        let is_other = |view: &StreamView<'_>| {
+            let sources = view.config().into_iter().flat_map(|c| c.mirror.iter().chain(&c.sources));
+            let mut origins = sources.map(|source| &*source.name).chain([&**view.name]);
+            Kind::of_name(view.name).is_none() && origins.all(|name| Some(name) != own)
+        };
+        let plain = self.world.streams().into_iter().find(is_other)?;
+        Some(origin(self.world, plain.cluster, plain.name))
+    }
+
+    /// Returns the domain to name in a line, if the typist is in another one.
+    pub(crate) fn far_domain(&self) -> Option<String> {
+        let console_client = self
+            .world
+            .process(self.console_client)
+            .and_then(|process| self.world.cluster_of(process));
+        let (own, far) = (domain(self.world, console_client?), domain(self.world, self.place()));
+        (own != far && !far.is_empty()).then_some(far)
+    }
+}
+
+/// Returns another value like this one: `db-1` becomes `db-2`.
+fn next(text: &str) -> String {
+    let word = text.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    match text.get(word.len()..).and_then(|digits| digits.parse::<u32>().ok()) {
+        Some(number) => format!("{word}{}", number.saturating_add(1)),
+        None if text.is_empty() => "1".to_owned(),
+        None => format!("{text}-2"),
+    }
+}

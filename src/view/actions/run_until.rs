@@ -1,0 +1,175 @@
+//! The conditions to run to that make sense for a thing, as a table. Each is one that a lesson can wait for
+//! and that can be typed after `until` at the console.
+
+use crate::kernel::ProcState;
+use crate::lesson::condition::{Condition, Context};
+use crate::world::World;
+
+use crate::view::base::entity::Entity;
+
+/// A condition to run to.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Suggestion {
+    /// Its meaning in words, to follow "until".
+    pub label: String,
+    /// The condition.
+    pub condition: String,
+}
+
+/// The things that have conditions of their own.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum On {
+    /// A stream.
+    Stream,
+    /// A mirror, or a stream with sources.
+    Copy,
+    /// A stream with consumers, or one of these.
+    Queue,
+    /// A consumer.
+    Consumer,
+    /// A server.
+    Server,
+    /// An application.
+    App,
+    /// An application that works on messages.
+    Worker,
+    /// Anything else.
+    World,
+}
+
+/// The conditions: `{}` is the name of the thing, in words and as conditions write it.
+const CONDITIONS: [(On, &str, &str); 22] = [
+    (On::Copy, "{} is in step", "stream {} follows > 0 and behind == 0"),
+    (On::Stream, "{} has a leader", "stream {} leader != none"),
+    (On::Stream, "{} has no leader", "stream {} leader == none"),
+    (On::Stream, "{} stores a message", "event stored {}"),
+    (On::Stream, "{} rejects a message", "event rejected {}"),
+    (On::Stream, "{} removes a message", "event removed {}"),
+    (On::Queue, "a task is redelivered", "event redelivered {}"),
+    (On::Queue, "a task is given up", "event gave-up {}"),
+    (On::Consumer, "every task is done", "consumer {} pending == 0 and ack-pending == 0"),
+    (On::Server, "{} leads a stream", "event elected {}"),
+    (On::Server, "{} is up", "server {} state == up"),
+    (On::Server, "{} is down", "server {} state == down"),
+    (On::Worker, "{} gets a task", "event took {}"),
+    (On::Worker, "{} finishes a task", "event finished {}"),
+    (On::Worker, "{} gets a task again", "event took {} again"),
+    (On::Worker, "a task is redelivered", "event redelivered"),
+    (On::App, "{} gets an ack", "event published {}"),
+    (On::App, "{} gives up", "event timed-out {}"),
+    (On::App, "{} loses its connection", "event disconnected {}"),
+    (On::World, "a message is stored", "event stored"),
+    (On::World, "a leader is elected", "event elected"),
+    (On::World, "a task is redelivered", "event redelivered"),
+];
+
+/// Returns the conditions for a thing, or for the world if none is selected. Those that hold already are left
+/// out.
+pub fn suggestions(world: &World, selection: Option<&Entity>) -> Vec<Suggestion> {
+    let (kinds, short, name) = subject(world, selection);
+    let context = Context::now(world);
+    let mut found = Vec::new();
+    for (on, label, condition) in CONDITIONS.iter().filter(|(on, ..)| kinds.contains(on)) {
+        // An event names a consumer and its stream by separate words.
+        let name = match name.rsplit_once('/') {
+            Some((stream, consumer)) if *on == On::Queue && stream.contains('/') => {
+                &format!("{stream} {consumer}")
+            }
+            _ => &name,
+        };
+        let condition = condition.replace("{}", name);
+        let is_open = |known: Condition| !known.holds(world, &context);
+        if Condition::parse(&condition, 0).is_ok_and(is_open) {
+            found.push(Suggestion { label: label.replace("{}", &short), condition });
+        }
+    }
+    found
+}
+
+/// Returns the kinds of a thing, its short name, and its name in conditions.
+fn subject(world: &World, selection: Option<&Entity>) -> (Vec<On>, String, String) {
+    let cluster = |n: usize| {
+        world.topology().clusters.get(n).map_or_else(String::new, |found| found.name.clone())
+    };
+    let whole = || (vec![On::World], String::new(), String::new());
+    match selection {
+        Some(
+            Entity::Stream { cluster: at, name: stream }
+            | Entity::Message { cluster: at, stream, .. }
+            | Entity::Flow { cluster: at, stream, .. },
+        ) => {
+            let view = world.stream(*at, stream);
+            let config = view.and_then(|view| view.config());
+            let copies = config.is_some_and(|c| c.mirror.is_some() || !c.sources.is_empty());
+            let read = world.consumers_of(*at, stream).iter().any(|reader| !reader.is_hidden());
+            let mut kinds = vec![On::Stream];
+            if copies {
+                kinds.push(On::Copy);
+            }
+            if read {
+                kinds.push(On::Queue);
+            }
+            (kinds, stream.to_string(), format!("{}/{stream}", cluster(*at)))
+        }
+        Some(Entity::Consumer { cluster: at, stream, name }) => {
+            let full = format!("{}/{stream}/{name}", cluster(*at));
+            (vec![On::Consumer, On::Queue], name.to_string(), full)
+        }
+        // One that is down does nothing.
+        Some(Entity::App(id) | Entity::Server(id))
+            if world.sim().state(*id) == Some(ProcState::Down) =>
+        {
+            whole()
+        }
+        Some(Entity::Server(id)) => {
+            (vec![On::Server], world.short_name(*id).to_owned(), world.name(*id).to_owned())
+        }
+        Some(Entity::App(id)) => {
+            let program = world.client(*id).and_then(|client| client.program());
+            let kind = match program.map(|program| program.behaviour().kind()) {
+                Some("worker") => On::Worker,
+                _ => On::App,
+            };
+            (vec![kind], world.name(*id).to_owned(), world.name(*id).to_owned())
+        }
+        _ => whole(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::world::scenes;
+
+    /// Every row is a valid condition for something, and the first is what a user would wait for.
+    #[test]
+    fn every_condition_can_be_typed() {
+        for (on, label, condition) in CONDITIONS {
+            let name = match on {
+                On::Consumer => "us-east/TASKS/workers",
+                On::Server => "us-east/n1",
+                On::App | On::Worker => "worker-1",
+                _ => "us-east/TASKS",
+            };
+            assert!(!label.ends_with('.'));
+            let text = condition.replace("{}", name);
+            Condition::parse(&text, 0).unwrap_or_else(|why| panic!("{text}: {why}"));
+        }
+    }
+
+    #[test]
+    fn the_menu_is_about_the_selected_thing() {
+        let world = World::new(scenes::work_queue()).unwrap();
+        let labels = |entity: Option<&Entity>| -> Vec<String> {
+            suggestions(&world, entity).into_iter().map(|found| found.label).collect()
+        };
+        let stream = Entity::Stream { cluster: 0, name: "TASKS".into() };
+        let own = labels(Some(&stream));
+        assert!(own.contains(&"TASKS has no leader".to_owned()), "{own:?}");
+        assert!(!own.contains(&"TASKS has a leader".to_owned()), "it has one already: {own:?}");
+        assert!(own.contains(&"a task is redelivered".to_owned()), "{own:?}");
+        let worker = Entity::App(world.process("worker-1").unwrap());
+        assert!(labels(Some(&worker)).contains(&"worker-1 gets a task".to_owned()));
+        assert!(labels(None).contains(&"a leader is elected".to_owned()));
+    }
+}

@@ -1,0 +1,298 @@
+//! The actions that each kind of thing offers, as lines of the console with holes.
+//!
+//! A value after a question mark is a field of a form; an action without one runs at once. What the holes
+//! mean is in `selected`; the fields' names, helps and checks are those of the console's commands.
+
+use crate::console::{Form, facts};
+use crate::world::World;
+use crate::world::bucket::{Kind, Place};
+
+use super::arguments::Selected;
+use crate::view::base::entity::Entity;
+
+#[cfg(test)]
+mod tests;
+
+/// A kind of thing that offers actions.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum On {
+    /// A place for something new: a cluster.
+    Place,
+    /// A server.
+    Server,
+    /// A plain stream.
+    Stream,
+    /// A message of a plain stream.
+    Message,
+    /// A consumer.
+    Consumer,
+    /// A message that was received by hand, and has no answer yet.
+    Received,
+    /// A key-value bucket.
+    Bucket,
+    /// A key, at one of its revisions.
+    Key,
+    /// An object store.
+    Store,
+    /// An object.
+    Object,
+    /// An application.
+    App,
+}
+
+/// An action that a kind of thing offers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Offer {
+    /// The kind of thing.
+    pub on: On,
+    /// The text of the button. It may have holes, and is offered only if all of them have a value.
+    pub label: &'static str,
+    /// The line that does it.
+    pub line: &'static str,
+}
+
+const fn offer(on: On, label: &'static str, line: &'static str) -> Offer {
+    Offer { on, label, line }
+}
+
+/// The fields of a new mirror.
+const MIRROR: &str = "stream add ?{copy} --mirror.stream={stream} --mirror.domain={domain} \
+    --mirror.filter=? --mirror.transform=? --js-domain=?{elsewhere} --replicas=?{copies} --defaults";
+
+/// The fields of a new stream with this one as its source.
+const SOURCE: &str = "stream add ?{copy} --source.stream={stream} --source.domain={domain} \
+    --source.filter=? --source.transform=? --js-domain=?{elsewhere} --replicas=?{copies} --defaults";
+
+/// All actions, the most usual ones of a kind first.
+pub const OFFERS: &[Offer] = &[
+    offer(
+        On::Place,
+        "Create stream",
+        "stream add ?{new:EVENTS} --subjects=?{new:events}.> --retention=? --max-msgs=? --max-age=? \
+         --storage=? --replicas=?{replicas} --defaults",
+    ),
+    offer(
+        On::Place,
+        "Create bucket",
+        "kv add ?{new:settings} --history=?5 --ttl=? --replicas=?{replicas} --storage=?",
+    ),
+    offer(
+        On::Place,
+        "Create object store",
+        "object add ?{new:files} --ttl=? --max-bucket-size=? --replicas=?{replicas}",
+    ),
+    offer(On::Place, "Publish", PUBLISH),
+    offer(On::Place, "Start with new clusters", "topology hub ?3,1,1"),
+    offer(On::Server, "Show details", "server info {server}"),
+    // The answers come after it, so that a second click does not answer.
+    offer(On::Consumer, "Receive a message", "consumer next {stream} {consumer} --no-ack"),
+    offer(
+        On::Received,
+        "Ack message {received}",
+        "answer ack {received} --stream={from} --consumer={by}",
+    ),
+    offer(
+        On::Received,
+        "NAK message {received}",
+        "answer nak {received} --stream={from} --consumer={by} --delay=?5s",
+    ),
+    offer(
+        On::Received,
+        "Message {received} in progress",
+        "answer progress {received} --stream={from} --consumer={by}",
+    ),
+    offer(
+        On::Received,
+        "Term message {received}",
+        "answer term {received} --stream={from} --consumer={by} --reason=?",
+    ),
+    offer(On::Stream, "Publish", PUBLISH),
+    offer(
+        On::Stream,
+        "Create consumer",
+        "consumer add {stream} ?{new:workers} --filter=? --wait=?30s --max-deliver=? --max-pending=? --ack=? \
+         --deliver=? --defaults",
+    ),
+    offer(On::Stream, "Mirror", MIRROR),
+    offer(On::Stream, "Use as source", SOURCE),
+    offer(
+        On::Stream,
+        "Add source{others}",
+        "stream edit {stream} --source={=sources} --source.stream=?{other} --source.filter=? \
+         --source.transform=? --force",
+    ),
+    offer(
+        On::Stream,
+        "Edit",
+        "stream edit {stream} --subjects=?{=subjects} --max-msgs=?{=max_msgs} --max-age=?{=max_age} \
+         --max-bytes=?{=max_bytes} --max-msgs-per-subject=?{=max_msgs_per_subject} --discard=?{=discard} \
+         --dupe-window=?{=duplicate_window} --replicas=?{=num_replicas} --force",
+    ),
+    offer(On::Stream, "Read messages", "stream view {stream}"),
+    offer(On::Stream, "Add worker", "app add worker --stream={stream} --cluster={cluster}"),
+    offer(On::Stream, "New leader", "stream cluster step-down {stream}"),
+    offer(On::Stream, "Purge", "stream purge {stream} --subject=? --keep=? --force"),
+    offer(On::Stream, "Delete stream", "stream rm {stream} --force"),
+    offer(On::Message, "Read again", "stream get {stream} {seq}"),
+    offer(
+        On::Message,
+        "Publish again",
+        "pub ?{subject} ?{text} --header.Nats-Msg-Id=? --header=? --jetstream",
+    ),
+    offer(
+        On::Consumer,
+        "Edit",
+        "consumer edit {stream} {consumer} --wait=?{=ack_wait} --max-deliver=?{=max_deliver} \
+         --max-pending=?{=max_ack_pending} --force",
+    ),
+    offer(
+        On::Consumer,
+        "Add worker",
+        "app add worker --stream={stream} --cluster={cluster} --set=consumer={consumer}",
+    ),
+    offer(On::Consumer, "Pause{active}", "consumer pause {stream} {consumer} ?1m --force"),
+    offer(On::Consumer, "Resume{paused}", "consumer resume {stream} {consumer} --force"),
+    offer(On::Consumer, "Delete consumer", "consumer rm {stream} {consumer} --force"),
+    offer(On::Bucket, "Put", "kv put {bucket} ?db.host ?db-1"),
+    offer(On::Bucket, "Watch", "kv watch {bucket}"),
+    offer(On::Bucket, "List keys", "kv ls {bucket} --display-value"),
+    offer(
+        On::Bucket,
+        "Edit",
+        "kv edit {bucket} --history=?{=max_msgs_per_subject} --ttl=?{=max_age} --replicas=?{=num_replicas}",
+    ),
+    offer(
+        On::Bucket,
+        "Mirror",
+        "kv add ?{copy} --mirror={bucket} --mirror-domain={domain} --js-domain=?{elsewhere} \
+         --replicas=?{copies}",
+    ),
+    offer(On::Bucket, "Compact", "kv compact {bucket} --force"),
+    offer(On::Bucket, "Delete bucket", "kv del {bucket} --force"),
+    offer(On::Key, "Put", "kv put {bucket} {key} ?{next}"),
+    offer(On::Key, "Update", "kv update {bucket} {key} ?{next} ?{seq}"),
+    offer(On::Key, "Delete", "kv del {bucket} {key} --force"),
+    offer(On::Key, "Purge", "kv purge {bucket} {key} --force"),
+    offer(On::Key, "Revert to {old}", "kv revert {bucket} {key} {old} --force"),
+    offer(On::Key, "Get", "kv get {bucket} {key}"),
+    offer(On::Key, "Get revision {old}", "kv get {bucket} {key} --revision={old}"),
+    offer(On::Key, "History", "kv history {bucket} {key}"),
+    offer(On::Key, "Watch", "kv watch {bucket} {key}"),
+    offer(
+        On::Store,
+        "Put object",
+        "object put {store} --name=?{new:model}.bin --size=?512KB --description=? --header=?",
+    ),
+    offer(On::Store, "List objects", "object ls {store}"),
+    offer(On::Store, "Watch", "object watch {store}"),
+    offer(On::Store, "Seal", "object seal {store} --force"),
+    offer(On::Store, "Delete store", "object del {store} --force"),
+    offer(On::Object, "Get", "object get {store} {object}"),
+    offer(On::Object, "Show details", "object info {store} {object}"),
+    // The command replaces both.
+    offer(
+        On::Object,
+        "Describe",
+        "object meta {store} {object} --description=?{description} --header=?{headers}",
+    ),
+    offer(On::Object, "Rename", "object rename {store} {object} ?{object}"),
+    offer(On::Object, "Link to it", "object link {store} ?latest {store} {object}"),
+    offer(On::Object, "Delete", "object del {store} {object} --force"),
+    offer(
+        On::App,
+        "Publish…",
+        "pub ?{subject} ?{text} --header.Nats-Msg-Id=? --header=? --count=? --jetstream=? --as={app}",
+    ),
+    offer(On::App, "Subscribe", "sub ?{subject} --queue=? --count=? --as={app}"),
+    offer(On::App, "Request", "request ?{subject} ?{text} --as={app}"),
+];
+
+const PUBLISH: &str =
+    "pub ?{subject} ?{text} --header.Nats-Msg-Id=? --header=? --count=? --jetstream";
+
+/// Returns the kinds of a thing. All holes in the lines of a kind have a value.
+fn kinds(world: &World, entity: &Entity) -> &'static [On] {
+    match entity {
+        Entity::Cluster(_) => &[On::Place],
+        Entity::Server(_) => &[On::Server],
+        Entity::App(_) => &[On::Received, On::App],
+        Entity::Consumer { cluster, stream, name }
+            if world.consumer(*cluster, stream, name).is_some() =>
+        {
+            &[On::Received, On::Consumer]
+        }
+        Entity::Stream { cluster, name } => {
+            let view = world.stream(*cluster, name);
+            match view.as_ref().and_then(|view| Kind::of(view.config()?)) {
+                Some(Kind::Bucket(_)) => &[On::Bucket],
+                Some(Kind::Store(_)) => &[On::Store],
+                None if view.is_some() => &[On::Stream],
+                None => &[],
+            }
+        }
+        Entity::Message { stream, .. } => {
+            let selected = Selected::new(world, entity, "");
+            let Some(subject) = selected.subject() else { return &[] };
+            // A plain stream may have copies of a bucket's messages.
+            match Place::of(&subject).filter(|_| Kind::of_name(stream).is_some()) {
+                Some(Place::Key { .. }) => &[On::Key],
+                Some(Place::Meta { .. }) => &[On::Object],
+                Some(Place::Chunk { .. }) if selected.value("object").is_some() => &[On::Object],
+                _ => &[On::Received, On::Message],
+            }
+        }
+        _ => &[],
+    }
+}
+
+/// Returns the actions that a thing offers now, with their labels.
+pub fn offers(world: &World, entity: &Entity, console_client: &str) -> Vec<(String, Offer)> {
+    let selected = Selected::new(world, entity, console_client);
+    let kinds = kinds(world, entity);
+    let mut offers = Vec::new();
+    for offer in OFFERS.iter().filter(|offer| kinds.contains(&offer.on)) {
+        if let Some(label) = selected.filled(offer.label) {
+            offers.push((label, *offer));
+        }
+    }
+    offers
+}
+
+/// Returns the form of an action. `other` is a second thing that it concerns.
+pub fn form(
+    world: &World,
+    offer: Offer,
+    entity: &Entity,
+    other: Option<&Entity>,
+    console_client: &str,
+) -> Option<Form> {
+    let selected = Selected::new(world, entity, console_client).beside(other);
+    let label = selected.filled(offer.label)?;
+    let title = match selected.name() {
+        Some(name) => format!("{label} · {name}"),
+        None => label,
+    };
+    let form = Form::new(title, offer.line, &facts(world), &|hole| selected.value(hole))?;
+    // Only requests to JetStream depend on the domain.
+    let group = offer.line.split(' ').next().unwrap_or_default();
+    Some(match selected.far_domain() {
+        Some(domain) if ["stream", "consumer", "kv", "object"].contains(&group) => {
+            form.with("js-domain", &domain)
+        }
+        _ => form,
+    })
+}
+
+/// Returns the form that copies one stream or bucket to the place of another thing: to a stream, as a further
+/// source, or to a cluster or one of its servers, as a new mirror.
+pub fn copy(world: &World, from: &Entity, to: &Entity, console_client: &str) -> Option<Form> {
+    let (on, label, other) = match to {
+        _ if from == to => return None,
+        Entity::Stream { .. } => (to, "Add source{others}", from),
+        Entity::Cluster(_) | Entity::Server(_) => (from, "Mirror", to),
+        _ => return None,
+    };
+    let kinds = kinds(world, on);
+    let mut offers = OFFERS.iter().filter(|offer| kinds.contains(&offer.on));
+    form(world, *offers.find(|offer| offer.label == label)?, on, Some(other), console_client)
+}

@@ -1,0 +1,8 @@
+//! The vocabulary of this layer: entities, names, colours, classes of traffic, number formats.
+
+pub mod entity;
+pub mod format;
+pub mod names;
+pub(crate) mod pace;
+pub mod palette;
+pub mod traffic_class;

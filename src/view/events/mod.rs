@@ -1,0 +1,9 @@
+//! The events of the trace as the page sees them: their kinds, their filters, and those that count as steps.
+
+pub mod filter;
+pub(crate) mod kinds;
+pub(crate) mod milestone;
+pub(crate) mod related;
+pub(crate) mod step_index;
+pub mod traced;
+pub mod wire;

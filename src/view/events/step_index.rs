@@ -1,0 +1,228 @@
+//! The track: the steps of a branch, and the visible events between them. It grows with the branch; looking
+//! at the past only reads it.
+//!
+//! A position of history is one thing the engine did; most are of no interest (heartbeats). A *hop* is a
+//! position at which something visible happened: the arrival of a frame, a fault, an input. Some hops are
+//! *milestones*: the steps that matter.
+
+use crate::kernel::{EventId, EventKind, ProcId, Time};
+use crate::world::{Event, World};
+
+use super::filter::{Filter, Sight};
+use super::milestone::is_milestone;
+use crate::view::base::traffic_class::Class;
+
+/// A step of the player.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Hop {
+    /// The position just after it.
+    pub position: u64,
+    /// The time.
+    pub at: Time,
+    /// Its first event.
+    pub first: EventId,
+    /// The event after its last one.
+    pub end: EventId,
+    /// Its most interesting class of traffic.
+    pub class: Option<Class>,
+    /// True if it is an input from outside.
+    pub input: bool,
+    /// True if it is a fault or the end of one.
+    pub fault: bool,
+    /// True if it is a milestone: see [`super::milestone`].
+    pub milestone: bool,
+}
+
+/// A visible event in the diagram.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Item {
+    /// The event.
+    pub event: EventId,
+    /// The time.
+    pub at: Time,
+    /// The visible side of the event.
+    pub sight: Sight,
+}
+
+/// The stop or start of a process.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Life {
+    /// The event.
+    pub event: EventId,
+    /// The process.
+    pub process: ProcId,
+    /// The time.
+    pub at: Time,
+    /// True if the process runs from then on.
+    pub up: bool,
+}
+
+/// The track of a branch.
+#[derive(Debug, Clone)]
+pub struct Track {
+    start: u64,
+    /// The number of events at each position from `start` on.
+    events: Vec<u64>,
+    hops: Vec<Hop>,
+    items: Vec<Item>,
+    lives: Vec<Life>,
+    /// The positions of the milestones, in order. They are hops whatever the filter hides.
+    milestones: Vec<u64>,
+}
+
+impl Track {
+    /// Creates the track of a branch that begins here.
+    pub fn new(world: &World) -> Self {
+        Self {
+            start: world.position(),
+            events: vec![world.sim().trace().len()],
+            hops: Vec::new(),
+            items: Vec::new(),
+            lives: Vec::new(),
+            milestones: Vec::new(),
+        }
+    }
+
+    /// Records the current position of a world, if it is not recorded yet. Returns the hop at this position,
+    /// if it is one. `scripted`: it belongs to a talk.
+    pub fn record(&mut self, world: &World, filter: &Filter, scripted: bool) -> Option<Hop> {
+        let place = usize::try_from(world.position().checked_sub(self.start)?).ok()?;
+        if place < self.events.len() {
+            return None;
+        }
+        let before = self.events.last().copied().unwrap_or(0);
+        let now = world.sim().trace().len();
+        // An input may take several positions at once. The player cannot stop between them, so everything
+        // that happened belongs to the last one.
+        self.events.resize(place, before);
+        self.events.push(now);
+        if is_milestone(world, EventId(before), EventId(now), scripted) {
+            self.milestones.push(world.position());
+        }
+        self.look(world, filter, world.position(), before, now)
+    }
+
+    /// Returns the events at the newest position, visible or not; none if there were none.
+    pub fn newest(&self, world: &World) -> Option<Hop> {
+        let &[.., before, now] = self.events.as_slice() else { return None };
+        let is_newest = self.start + self.events.len() as u64 - 1 == world.position();
+        (is_newest && before < now).then(|| Hop {
+            position: world.position(),
+            at: world.now(),
+            first: EventId(before),
+            end: EventId(now),
+            class: None,
+            input: false,
+            fault: false,
+            milestone: false,
+        })
+    }
+
+    /// Rebuilds the track with another filter. `head` is the end of the branch.
+    pub fn refilter(&mut self, head: &World, filter: &Filter) {
+        self.hops.clear();
+        self.items.clear();
+        self.lives.clear();
+        let events = std::mem::take(&mut self.events);
+        for (place, pair) in events.windows(2).enumerate() {
+            if let &[before, now] = pair
+                && before < now
+            {
+                self.look(head, filter, self.start + place as u64 + 1, before, now);
+            }
+        }
+        self.events = events;
+    }
+
+    /// Returns the track of a branch that leaves this one at a position.
+    pub fn fork(&self, position: u64) -> Self {
+        let mut fork = self.clone();
+        let known = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
+        fork.events.truncate(known.saturating_add(1));
+        let end = EventId(fork.events.last().copied().unwrap_or(0));
+        fork.milestones.truncate(self.milestones.partition_point(|at| *at <= position));
+        fork.hops.truncate(self.hops.partition_point(|hop| hop.position <= position));
+        fork.lives.truncate(self.lives.partition_point(|life| life.event < end));
+        fork.items.truncate(self.items.partition_point(|item| item.event < end));
+        fork
+    }
+
+    /// Returns the hops, in order.
+    pub fn hops(&self) -> &[Hop] {
+        &self.hops
+    }
+
+    /// Returns the number of hops up to a position.
+    pub fn hops_until(&self, position: u64) -> usize {
+        self.hops.partition_point(|hop| hop.position <= position)
+    }
+
+    /// Returns the visible events, in order.
+    pub fn items(&self) -> &[Item] {
+        &self.items
+    }
+
+    /// Returns the number of visible events among the first `events` events.
+    pub fn seen(&self, events: u64) -> usize {
+        self.items.partition_point(|item| item.event.0 < events)
+    }
+
+    /// Returns the stops and starts of processes, in order.
+    pub fn lives(&self) -> &[Life] {
+        &self.lives
+    }
+
+    /// Returns the position just after an event.
+    pub fn position_of(&self, event: EventId) -> u64 {
+        self.start + self.events.partition_point(|&events| events <= event.0) as u64
+    }
+
+    /// Records the events of a position.
+    fn look(
+        &mut self,
+        world: &World,
+        filter: &Filter,
+        position: u64,
+        before: u64,
+        now: u64,
+    ) -> Option<Hop> {
+        let trace = world.sim().trace();
+        let milestone = self.milestones.binary_search(&position).is_ok();
+        let at = |event: &Event| Hop {
+            position,
+            at: event.at,
+            first: EventId(before),
+            end: EventId(now),
+            class: None,
+            input: false,
+            fault: false,
+            milestone,
+        };
+        let mut hop = trace.get(EventId(before)).filter(|_| milestone).map(at);
+        let (mut class, mut input, mut fault) = (None::<Class>, false, false);
+        for event in trace.since(EventId(before)).take_while(|event| event.id.0 < now) {
+            if let EventKind::Crashed { .. } | EventKind::Removed | EventKind::Started = event.kind
+            {
+                let up = matches!(event.kind, EventKind::Started);
+                let (event, process, at) = (event.id, event.place, event.at);
+                self.lives.push(Life { event, process, at, up });
+            }
+            let Some(sight) = Sight::of(trace, event).filter(|sight| sight.is_shown(filter)) else {
+                continue;
+            };
+            self.items.push(Item { event: event.id, at: event.at, sight });
+            class = class.into_iter().chain(sight.class()).min();
+            if let Sight::Mark(kind, _) = sight {
+                use crate::view::model::MarkKind;
+                input |= kind == MarkKind::Input;
+                fault |= matches!(kind, MarkKind::Fault | MarkKind::Healed);
+            }
+            if sight.is_step(filter) {
+                hop = Some(at(event));
+            }
+        }
+        let hop = Hop { class, input, fault, ..hop? };
+        self.hops.push(hop);
+        Some(hop)
+    }
+}

@@ -1,0 +1,244 @@
+//! The legend: the meanings of the signs on the stage, and the colours of the subjects. It explains only
+//! what is visible.
+
+use crate::view::base::palette::Token;
+use crate::view::base::traffic_class::Class;
+
+use super::{CellKind, LinkState, Stage, UpState};
+
+/// The number of subjects that are named for a colour.
+const SUBJECTS: usize = 3;
+
+/// A sign on the stage other than traffic.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Sign {
+    /// The crown of the server that leads a stream.
+    Leader,
+    /// The star of the server that leads its cluster.
+    ClusterLeader,
+    /// The replica bars under a server.
+    Copy,
+    /// The cross above a server.
+    Dead,
+    /// The hatching of a server.
+    Paused,
+    /// The triangle under a stream.
+    Consumer,
+    /// The outline of a message with a pending ack.
+    AckPending,
+    /// The line under acknowledged messages.
+    Acknowledged,
+    /// The gap in a link.
+    Cut,
+    /// The arrow from stream to stream.
+    Flow,
+    /// A message with a corner cut off: its origin has removed it.
+    Kept,
+    /// A dashed outline: a message that is only in a log.
+    Appended,
+    /// The gap left by a removed message.
+    Removed,
+    /// A pale cell of a key: an old value.
+    Old,
+    /// A hollow cell of a key: a marker.
+    Marker,
+    /// A hatched cell of an object store: an orphaned chunk.
+    Orphan,
+    /// The cross beside a key: a rejected update.
+    Lost,
+    /// The crack in a message: a server cannot read it.
+    Damaged,
+}
+
+impl Sign {
+    /// All signs, the most informative first.
+    pub const ALL: [Self; 18] = [
+        Self::Leader,
+        Self::ClusterLeader,
+        Self::Copy,
+        Self::Dead,
+        Self::Paused,
+        Self::Consumer,
+        Self::AckPending,
+        Self::Acknowledged,
+        Self::Cut,
+        Self::Damaged,
+        Self::Flow,
+        Self::Kept,
+        Self::Appended,
+        Self::Removed,
+        Self::Old,
+        Self::Marker,
+        Self::Orphan,
+        Self::Lost,
+    ];
+
+    /// Returns its name and explanation.
+    pub const fn words(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Leader => ("leader", "takes new messages for the stream"),
+            Self::ClusterLeader => ("cluster leader", "decides which servers get a stream"),
+            Self::Copy => ("copy", "how much of the stream this server has"),
+            Self::Dead => ("down", ""),
+            Self::Paused => ("paused", ""),
+            Self::Consumer => ("consumer", "points at its next message"),
+            Self::AckPending => ("ack pending", "runs out with the ack wait"),
+            Self::Acknowledged => ("acknowledged", "up to here"),
+            Self::Cut => ("cut link", ""),
+            Self::Flow => ("mirror or source", "copies messages to another stream"),
+            Self::Damaged => ("damaged", "a server cannot read it on its disk"),
+            Self::Kept => ("kept", "removed from the stream it came from"),
+            Self::Appended => ("in a log", "not in the stream yet"),
+            Self::Removed => ("removed", ""),
+            Self::Old => ("old value or meta", "meta describes an object"),
+            Self::Marker => ("marker", "the key was deleted or has expired"),
+            Self::Orphan => ("orphaned chunk", "belongs to no object"),
+            Self::Lost => ("rejected update", "the key had changed"),
+        }
+    }
+
+    fn is_on(self, stage: &Stage) -> bool {
+        let cell = |kind: CellKind| {
+            stage.tapes.iter().any(|tape| tape.cells.iter().any(|cell| cell.kind == kind))
+        };
+        let mut servers = stage.servers.iter();
+        let mut consumers = stage.tapes.iter().flat_map(|tape| &tape.consumers);
+        match self {
+            Self::Leader => servers.any(|server| server.crowned),
+            Self::ClusterLeader => servers.any(|server| server.starred()),
+            Self::Copy => servers.any(|server| !server.bars.is_empty()),
+            Self::Dead => servers.any(|server| server.state == UpState::Down),
+            Self::Paused => servers.any(|server| server.state == UpState::Paused),
+            Self::Consumer => consumers.next().is_some(),
+            Self::AckPending => consumers.any(|consumer| consumer.pending),
+            Self::Acknowledged => consumers.any(|consumer| consumer.floor.is_some()),
+            Self::Cut => stage.links.iter().any(|link| link.state == LinkState::Cut),
+            Self::Flow => !stage.flows.is_empty(),
+            Self::Damaged => cell(CellKind::Damaged),
+            Self::Kept => cell(CellKind::Kept),
+            Self::Appended => cell(CellKind::Appended),
+            Self::Removed => cell(CellKind::Gap),
+            Self::Old => cell(CellKind::Old),
+            Self::Marker => cell(CellKind::Tombstone),
+            Self::Orphan => cell(CellKind::Orphan),
+            Self::Lost => stage
+                .tapes
+                .iter()
+                .flat_map(|tape| &tape.card)
+                .any(|card| card.rows.iter().any(|row| row.lost.is_some())),
+        }
+    }
+}
+
+/// An entry of the legend.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Entry {
+    /// A kind of traffic.
+    Traffic(Class),
+    /// A sign.
+    Sign(Sign),
+}
+
+/// The entries in the line under the stage, from the left: as many as there is room for.
+const LINE: [Entry; 9] = [
+    Entry::Traffic(Class::Publish),
+    Entry::Traffic(Class::Ack),
+    Entry::Sign(Sign::Leader),
+    Entry::Sign(Sign::ClusterLeader),
+    Entry::Sign(Sign::Copy),
+    Entry::Traffic(Class::Deliver),
+    Entry::Traffic(Class::Mirror),
+    Entry::Traffic(Class::Replicate),
+    Entry::Traffic(Class::Rejection),
+];
+
+/// The legend of a stage.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Legend {
+    /// The signs on the stage.
+    pub signs: Vec<Sign>,
+    /// The colours of messages in streams, and the subjects they stand for.
+    pub subjects: Vec<(Token, String)>,
+}
+
+impl Legend {
+    /// Returns the legend of a stage.
+    pub fn of(stage: &Stage) -> Self {
+        let signs = Sign::ALL.into_iter().filter(|sign| sign.is_on(stage)).collect();
+        let mut tones: Vec<(Token, Vec<&str>)> = Vec::new();
+        let plain = stage.tapes.iter().filter(|tape| tape.card.is_none());
+        for cell in plain.flat_map(|tape| &tape.cells).filter(|cell| !cell.subject.is_empty()) {
+            match tones.iter_mut().find(|(tone, _)| *tone == cell.tone) {
+                Some((_, subjects)) if subjects.contains(&&*cell.subject) => {}
+                Some((_, subjects)) => subjects.push(&cell.subject),
+                None => tones.push((cell.tone, vec![&cell.subject])),
+            }
+        }
+        let named = |subjects: Vec<&str>| {
+            let more = if subjects.len() > SUBJECTS { ", …" } else { "" };
+            let named = subjects.get(..SUBJECTS).unwrap_or(&subjects);
+            format!("{}{more}", named.join(", "))
+        };
+        let subjects = tones.into_iter().map(|(tone, subjects)| (tone, named(subjects))).collect();
+        Self { signs, subjects }
+    }
+
+    /// Returns the entries of the line under the stage, the most informative first, with the shown
+    /// classes of traffic.
+    pub fn line(&self, shown: impl Fn(Class) -> bool) -> Vec<Entry> {
+        let is_there = |entry: &Entry| match entry {
+            Entry::Traffic(class) => shown(*class),
+            Entry::Sign(sign) => self.signs.contains(sign),
+        };
+        LINE.into_iter().filter(is_there).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::view::{Player, PlayerCommand};
+    use crate::world::World;
+    use crate::world::faults::CRASH;
+    use crate::world::scenes::{object_store, one_order, work_queue};
+
+    #[test]
+    fn it_explains_what_is_on_the_stage() {
+        let mut player = Player::new(World::new(one_order()).unwrap());
+        let legend = player.frame().stage.legend.clone();
+        let line = legend.line(|_| true);
+        for sign in [Sign::Leader, Sign::ClusterLeader, Sign::Copy] {
+            let place = line.iter().position(|entry| *entry == Entry::Sign(sign));
+            assert!(place.is_some_and(|place| place < 5), "{sign:?} {line:?}");
+        }
+        assert!(!legend.signs.contains(&Sign::Dead) && !legend.signs.contains(&Sign::Marker));
+        let process = "us-east/n1".to_owned();
+        player.command(PlayerCommand::Act(CRASH.at(process)));
+        assert!(player.frame().stage.legend.signs.contains(&Sign::Dead));
+
+        let mut store = Player::new(World::new(object_store()).unwrap());
+        let legend = store.frame().stage.legend.clone();
+        assert!(legend.signs.contains(&Sign::Orphan), "{legend:?}");
+        assert!(legend.subjects.is_empty(), "chunks have the colour of their store");
+    }
+
+    #[test]
+    fn a_colour_is_named_after_its_subjects() {
+        let mut player = Player::new(World::new(work_queue()).unwrap());
+        player.command(PlayerCommand::SetReducedMotion(true));
+        for _ in 0..40 {
+            player.command(PlayerCommand::HopForward);
+            while player.is_active() {
+                player.tick(16.0);
+            }
+        }
+        let stage = player.frame().stage;
+        let cells = stage.tapes.iter().flat_map(|tape| &tape.cells);
+        for cell in cells.filter(|cell| !cell.subject.is_empty()) {
+            let found = stage.legend.subjects.iter().find(|(tone, _)| *tone == cell.tone);
+            let (_, subjects) = found.unwrap();
+            assert!(subjects.contains(&cell.subject) || subjects.ends_with('…'), "{subjects}");
+        }
+        assert!(!stage.legend.subjects.is_empty());
+    }
+}

@@ -1,0 +1,215 @@
+//! A lesson as plain data: the reader's place, the texts, predictions and tasks, and the film of what just
+//! happened.
+
+use crate::samples::Code;
+
+use crate::view::base::entity::Entity;
+
+/// The lesson panel.
+#[derive(Debug, Clone, PartialEq)]
+pub struct LessonView {
+    /// Its number among the lessons.
+    pub order: u32,
+    /// The number of minutes it takes.
+    pub minutes: u32,
+    /// Its title.
+    pub title: String,
+    /// A summary.
+    pub summary: String,
+    /// The takeaway, for its end: one or two short lines.
+    pub takeaway: String,
+    /// Its steps, in order.
+    pub steps: Vec<StepDot>,
+    /// The index of the current step.
+    pub step: usize,
+    /// The visible items of this step. They stay when the reader steps back on the stage.
+    pub items: Vec<LessonItem>,
+    /// The index of the item that belongs to the moment on the stage.
+    pub here: Option<usize>,
+    /// The index of the item to scroll to: the open task or question, the latest answer, or the newest one.
+    pub attend: Option<usize>,
+    /// The calls of this step as code.
+    pub code: Vec<Code>,
+    /// The next step.
+    pub next: NextStep,
+    /// True if the learner has left the lesson to try something out.
+    pub is_free: bool,
+    /// True if the lesson has just switched to its own cluster.
+    pub has_changed_world: bool,
+    /// True if the learner has acted since the open task appeared.
+    pub has_tried: bool,
+    /// The panels that the step needs beside the stage.
+    pub panels: Panels,
+    /// A text in the console's output to scroll to and mark.
+    pub line: Option<String>,
+    /// Unexpected results, for the lesson's author, never for a learner.
+    pub trouble: Vec<String>,
+}
+
+/// The panels a step needs beside text and stage.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Panels {
+    /// The console, to type or read there.
+    pub console: bool,
+    /// The console's output, because the step is about it.
+    pub output: bool,
+    /// The inspector, to look at something closely.
+    pub inspector: bool,
+    /// The space-time diagram.
+    pub diagram: bool,
+    /// The protocol lines.
+    pub wire: bool,
+}
+
+/// The film: the few important moments of what just happened in a lesson.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct FilmView {
+    /// The moments, in order.
+    pub moments: Vec<MomentView>,
+    /// True while it is being shown. After that, the reader can step from moment to moment.
+    pub playing: bool,
+    /// True if everything was shown and nothing more happens by itself: then it can be replayed.
+    pub over: bool,
+    /// The time that is passing quickly right now: "30 s".
+    pub passing: Option<String>,
+    /// The part that was shown, 0 to 1.
+    pub done: f64,
+}
+
+/// A moment of a film.
+#[derive(Debug, Clone, PartialEq)]
+pub struct MomentView {
+    /// A description in one to three words.
+    pub label: String,
+    /// Its position, to seek to.
+    pub position: u64,
+    /// The time that was skipped before it: "10 s".
+    pub after: Option<String>,
+    /// True if it lies before the moment on the stage.
+    pub past: bool,
+    /// True if the caption describes it.
+    pub now: bool,
+}
+
+/// A step as a dot in the lesson's progress bar.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StepDot {
+    /// Its heading.
+    pub title: String,
+    /// True if it was entered, so that the reader can go there.
+    pub entered: bool,
+    /// True if it is finished.
+    pub over: bool,
+}
+
+/// The next step in a lesson.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NextStep {
+    /// The reader goes to the next step.
+    Next,
+    /// Something is being shown; the reader can skip to its end.
+    Engine,
+    /// The reader makes a prediction.
+    Choose,
+    /// The reader does a task.
+    Do,
+    /// The lesson is over.
+    End,
+}
+
+/// A part of a step.
+#[derive(Debug, Clone, PartialEq)]
+pub enum LessonItem {
+    /// A paragraph.
+    Paragraph(Vec<WordsView>),
+    /// A list.
+    List(Vec<Vec<WordsView>>),
+    /// The lesson's own actions: console lines and sentences.
+    Does(Vec<Doing>),
+    /// A prediction.
+    Ask(AskView),
+    /// A task.
+    Goal(GoalView),
+}
+
+/// An action of the lesson.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Doing {
+    /// A line at the console.
+    Typed(String),
+    /// Something else, in words.
+    Said(String),
+    /// A fault, in words.
+    Fault(String),
+}
+
+/// Words with their format and their target.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct WordsView {
+    /// The words.
+    pub text: String,
+    /// True if they are bold.
+    pub strong: bool,
+    /// True if they are emphasised.
+    pub emphasis: bool,
+    /// True if they are code.
+    pub code: bool,
+    /// The thing that is highlighted with them.
+    pub entity: Option<Entity>,
+    /// The address of the page they link to.
+    pub url: Option<String>,
+}
+
+/// A prediction.
+#[derive(Debug, Clone, PartialEq)]
+pub struct AskView {
+    /// The index of the step's item.
+    pub item: usize,
+    /// The question.
+    pub question: Vec<WordsView>,
+    /// The choices.
+    pub choices: Vec<ChoiceView>,
+    /// True if the reader can still choose.
+    pub is_open: bool,
+    /// True if the reader declined to predict.
+    pub declined: bool,
+    /// The result, once the engine has answered.
+    pub verdict: Option<Verdict>,
+}
+
+/// A choice of a prediction.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ChoiceView {
+    /// The text.
+    pub label: Vec<WordsView>,
+    /// True if the reader chose it.
+    pub chosen: bool,
+    /// True if it is the engine's answer; none before there is one.
+    pub right: Option<bool>,
+}
+
+/// The result of a prediction.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Verdict {
+    /// The prediction was right.
+    Right,
+    /// The prediction was wrong.
+    Wrong,
+    /// The reader made no prediction.
+    Seen,
+}
+
+/// A task.
+#[derive(Debug, Clone, PartialEq)]
+pub struct GoalView {
+    /// The index of the step's item.
+    pub item: usize,
+    /// The instruction.
+    pub task: Vec<WordsView>,
+    /// A hint.
+    pub hint: Option<Vec<WordsView>>,
+    /// True if the learner has reached the goal.
+    pub reached: bool,
+    /// True if it is being done for the learner.
+    pub is_being_done: bool,
+}

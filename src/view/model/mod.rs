@@ -1,0 +1,204 @@
+//! A frame: everything the page needs to draw one picture, as plain data. The page computes nothing.
+//!
+//! The parts that change rarely are behind `Arc` and comparable, so that the page can draw each
+//! from its own memo: [`Frame::stage`] changes when something happens, [`Frame::motion`] with every
+//! frame while something moves.
+
+mod app;
+pub mod caption_builder;
+mod card;
+mod consumer;
+mod diagram;
+mod faults;
+mod flow;
+mod fold;
+mod geometry;
+mod inspection;
+mod legend;
+pub mod lesson;
+mod link;
+mod motion;
+mod stage;
+mod tape;
+mod transport;
+mod tuner;
+
+use std::sync::Arc;
+
+use crate::kernel::{EventId, Time};
+
+use super::base::entity::Entity;
+use super::base::traffic_class::Class;
+use lesson::{FilmView, LessonView};
+
+pub use app::{AppButton, AppIcon, AppPill, WorkRing};
+pub use card::{Card, CardRow, Expiry, Running, ViewSwitch};
+pub use consumer::{ConsumerMark, Ring};
+pub use diagram::{
+    Arrow, ArrowState, Diagram, FoldHead, Lane, LaneKind, Mark, MarkKind, Squeeze, Tick,
+};
+pub use faults::{Broken, Choice, Dial, Faults};
+pub use flow::FlowLine;
+pub use fold::{Fold, Health, Line};
+pub use geometry::{Anchor, Label, LayoutHints, Pill, Point, Rect, TextStyle};
+pub use inspection::{
+    Action, ActionKind, Badge, Fact, Holding, HoldingCell, Inspection, KnobPanel, KnobRow, LogMark,
+    LogRow, Reason, Row, Section, ShownAs, Stat, StripCell, StripState, Tab,
+};
+pub use legend::{Entry, Legend, Sign};
+pub use link::{LinkKind, LinkLine, LinkState};
+pub use motion::{Motion, Packet, Pulse};
+pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
+pub use tape::{Cell, CellKind, Tape};
+pub use transport::{BranchInfo, Bucket, Busy, Milestone, Pace, Transport};
+pub use tuner::{Property, SLIDERS, Tuner};
+
+/// One picture.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Frame {
+    /// The topology: clusters, servers, apps, streams, links.
+    pub stage: Arc<Stage>,
+    /// The moving parts: frames in flight, pulses, ack waits, expiries.
+    pub motion: Motion,
+    /// The space-time diagram; without lanes if it is not shown.
+    pub diagram: Arc<Diagram>,
+    /// One sentence about what just happened, or is about to. In a lesson it tells the story of the step.
+    pub caption: Caption,
+    /// The exact sentence behind the caption, if details are shown.
+    pub details: Option<Caption>,
+    /// The frames sent around this moment as exact protocol lines, oldest first.
+    pub wire: Arc<Vec<WireLine>>,
+    /// The transport: playing, time, scrubber, branches.
+    pub transport: Transport,
+    /// The classes of traffic in this world, for legend and filter, and whether each is shown.
+    pub classes: Vec<(Class, bool)>,
+    /// True if all of [`Class::INNER`] is shown, false if nothing of it; none if a part of it is.
+    pub inner: Option<bool>,
+    /// The selected thing.
+    pub selection: Option<Entity>,
+    /// The inspector's contents, if something is selected.
+    pub inspection: Option<Arc<Inspection>>,
+    /// The sliders of the selected link, if one is selected.
+    pub tuner: Option<Arc<Tuner>>,
+    /// Active faults, and faults that can be injected.
+    pub faults: Arc<Faults>,
+    /// The thing under the pointer; everything related to it is marked `highlighted`.
+    pub hover: Option<Entity>,
+    /// The lesson panel, if a lesson is played.
+    pub lesson: Option<Arc<LessonView>>,
+    /// The latest events of the lesson, as a film of a few moments.
+    pub film: Option<FilmView>,
+    /// The status line.
+    pub status: Status,
+    /// The text of the live region; a new `serial` means it is to be announced, at most every 500 ms.
+    pub announcement: Announcement,
+    /// A notice for the user: an input could not be carried out.
+    pub notice: Option<String>,
+}
+
+/// The status line.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Status {
+    /// The world's seed.
+    pub seed: u64,
+    /// The number of events up to this moment.
+    pub events: u64,
+    /// The digest of all of them, as 8 hexadecimal digits: equal for equal runs.
+    pub digest: String,
+    /// The virtual time.
+    pub now: Time,
+}
+
+/// A sentence about an event, in plain words.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Caption {
+    /// Its parts, to be joined without separators.
+    pub spans: Vec<CaptionSpan>,
+    /// The class of traffic it is about.
+    pub class: Option<Class>,
+    /// True if it is about a fault.
+    pub fault: bool,
+    /// The event it is about.
+    pub event: Option<EventId>,
+}
+
+/// A part of a caption.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum CaptionSpan {
+    /// Plain words.
+    Text(String),
+    /// The name of something on the page.
+    Entity {
+        /// The thing.
+        entity: Entity,
+        /// Its name.
+        text: String,
+    },
+    /// Literal text: a subject, a sequence, a verb of the protocol.
+    Code(String),
+}
+
+impl CaptionSpan {
+    /// Returns its text.
+    pub fn text(&self) -> &str {
+        match self {
+            Self::Text(text) | Self::Code(text) | Self::Entity { text, .. } => text,
+        }
+    }
+}
+
+impl Caption {
+    /// Returns the whole sentence.
+    pub fn text(&self) -> String {
+        self.spans.iter().map(CaptionSpan::text).collect()
+    }
+}
+
+/// The text of the live region.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Announcement {
+    /// The number of announcements so far.
+    pub serial: u64,
+    /// The text.
+    pub text: String,
+}
+
+/// A frame on the wire as protocol text.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WireLine {
+    /// The event of its sending.
+    pub event: EventId,
+    /// The time it was sent.
+    pub at: Time,
+    /// The sender's name.
+    pub from: String,
+    /// The receiver's name.
+    pub to: String,
+    /// Its direction: from an app to its server, back, or between servers.
+    pub direction: Direction,
+    /// The verb: `PUB`, `MSG`, `RMSG` …
+    pub verb: String,
+    /// The rest of the protocol line, without the line end; invisible bytes are escaped.
+    pub rest: String,
+    /// Header block and payload, a line each, invisible bytes escaped.
+    pub body: Vec<String>,
+    /// Bytes on the wire.
+    pub bytes: usize,
+    /// Its class of traffic.
+    pub class: Class,
+    /// True if it is selected or under the pointer.
+    pub highlighted: bool,
+    /// True if it was sent in the current step.
+    pub now: bool,
+}
+
+/// The direction of a frame.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Direction {
+    /// From an app to its server.
+    ToServer,
+    /// From a server to an app.
+    ToApp,
+    /// From a server to another server.
+    Between,
+}

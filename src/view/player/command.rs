@@ -1,0 +1,146 @@
+//! The commands of the page to the player.
+//!
+//! Every button, key, click and message from a host page becomes one of these; the page has no
+//! other way to change anything.
+
+use crate::client::OpId;
+use crate::kernel::{BranchId, EventId, ProcId, Time};
+
+use crate::world::Input;
+
+use crate::view::base::entity::Entity;
+use crate::view::base::traffic_class::Class;
+use crate::view::model::{LayoutHints, Pace};
+
+/// A command to the player.
+#[derive(Debug, Clone, PartialEq)]
+pub enum PlayerCommand {
+    /// Plays on from here.
+    Play,
+    /// Pauses, and stops what runs in slices.
+    Pause,
+    /// Plays if paused, pauses if playing.
+    Toggle,
+    /// Goes to the next step that matters.
+    StepForward,
+    /// Goes to the step that matters before this moment.
+    StepBack,
+    /// Goes to the next visible event.
+    HopForward,
+    /// Goes to the previous visible event.
+    HopBack,
+    /// Goes on in a talk: to the next moment, or the next part of a lesson.
+    NextPart,
+    /// Goes back by one part of a lesson, to its last moment; outside of lessons, to the previous milestone.
+    PreviousPart,
+    /// Runs to the end of the client operation under way.
+    StepOver,
+    /// Runs until no client operation is open.
+    RunToIdle,
+    /// Runs to the end of this operation of a client.
+    RunOperation(ProcId, OpId),
+    /// Goes to a position of this branch.
+    SeekPosition(u64),
+    /// Goes to a virtual time of this branch.
+    SeekTime(Time),
+    /// Goes to a place on the scrubber, 0 to 1.
+    SeekFraction(f64),
+    /// Goes to the moment just after an event of this branch.
+    SeekEvent(EventId),
+    /// Goes to the beginning.
+    First,
+    /// Goes to the furthest moment reached on this branch.
+    Last,
+    /// Changes the pace.
+    SetPace(Pace),
+    /// Presses the button of an application (see `frame::AppButton`).
+    Press(ProcId),
+    /// Adds an application of this kind (see [`crate::client::Behaviour::KINDS`]) near the selected thing,
+    /// and selects it.
+    AddApp(&'static str),
+    /// Gives the world an input. In the past, that begins a new branch.
+    Act(Input),
+    /// Gives the current lesson a command.
+    Lesson(LessonCommand),
+    /// Shows or hides a class of traffic, on the stage, in the diagram and as steps.
+    ShowClass(Class, bool),
+    /// Shows all of [`Class::INNER`], or hides it if it is all shown.
+    ToggleInner,
+    /// Folds the lanes of a cluster in the diagram into one, or unfolds them.
+    FoldLanes(usize, bool),
+    /// Switches to another branch.
+    SwitchBranch(BranchId),
+    /// Returns to the branch and moment before the last input, fork or switch.
+    Undo,
+    /// Shows more rows of a list that the inspector shortens at first.
+    MoreRows,
+    /// Switches between the views of a bucket or an object store: as such, or as a plain stream.
+    SwitchView(Entity),
+    /// Shows a cluster (by its index in the topology) as a summary, or in full again.
+    Fold(usize),
+    /// Selects something, or nothing.
+    Select(Option<Entity>),
+    /// Highlights the thing under the pointer or with the keyboard focus, or nothing.
+    Hover(Option<Entity>),
+    /// Cancels what runs in slices (run to idle, a long seek), and stays where it is then.
+    Cancel,
+    /// Sets the size of the drawing area.
+    SetHints(LayoutHints),
+    /// Sets whether the person prefers reduced motion (`prefers-reduced-motion`).
+    SetReducedMotion(bool),
+    /// Closes the panel of an error or a notice.
+    DismissNotice,
+    /// Sets whether the exact sentence behind a lesson's caption is shown. If so, steps go from hop to hop,
+    /// else from moment to moment of the story.
+    ShowDetails(bool),
+}
+
+impl PlayerCommand {
+    /// Returns whether it only changes the picture: then it is possible while the player works.
+    pub(crate) const fn only_looks(&self) -> bool {
+        matches!(
+            self,
+            Self::SwitchView(_)
+                | Self::Fold(_)
+                | Self::MoreRows
+                | Self::FoldLanes(..)
+                | Self::Select(_)
+                | Self::Hover(_)
+                | Self::SetHints(_)
+                | Self::SetReducedMotion(_)
+                | Self::SetPace(_)
+                | Self::DismissNotice
+                | Self::ShowDetails(_)
+        )
+    }
+
+    /// Returns whether it goes to the next step or part, or to the previous one.
+    pub(crate) const fn is_step(&self) -> bool {
+        matches!(self, Self::StepForward | Self::StepBack | Self::NextPart | Self::PreviousPart)
+    }
+}
+
+/// A command to a lesson.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LessonCommand {
+    /// Goes to the next step.
+    Next,
+    /// Goes back to the previous step.
+    Back,
+    /// Goes to a step, whether it was entered before or not.
+    GoTo(usize),
+    /// Sets a prediction: item and choice, or none.
+    Choose(usize, Option<usize>),
+    /// Reaches the goal for the learner.
+    DoIt,
+    /// Restarts the step from its beginning, with its questions and tasks open.
+    Again,
+    /// Replays what happened last.
+    Watch,
+    /// Skips to the end of what is being shown.
+    Skip,
+    /// Leaves the lesson to try something out.
+    Leave,
+    /// Returns to where the lesson was left.
+    Return,
+}

@@ -1,0 +1,10 @@
+//! Read-only questions about a world, whose answers several parts of the picture need.
+
+pub(crate) mod activity;
+pub mod bucket;
+pub mod calls;
+pub mod causes;
+pub mod files;
+pub mod flow;
+pub(crate) mod partition;
+pub mod stream_content;
