@@ -8,7 +8,7 @@
 
 mod actions;
 mod browser;
-mod erased;
+
 mod inspector;
 mod pages;
 mod panels;
@@ -20,5 +20,5 @@ use leptos::mount::mount_to_body;
 
 /// Mounts the page into the document's body.
 pub fn mount() {
-    mount_to_body(|| leptos::view! { <pages::shell::Shell/> });
+    mount_to_body(pages::shell::Shell);
 }

@@ -6,14 +6,13 @@ use crate::client::Behaviour;
 use crate::console::capitalized;
 use crate::view::PlayerCommand;
 
-use crate::app::erased::{on_click, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
 /// Buttons that add an application each, near the selected thing and with suitable settings.
 #[component]
 pub(crate) fn AddApp() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     // In the order of `Behaviour::KINDS`.
     let icons =
         [Icon::Cart, Icon::Cog, Icon::Chart, Icon::Sliders, Icon::Beat, Icon::Crown, Icon::PlusOne];
@@ -30,7 +29,7 @@ pub(crate) fn AddApp() -> impl IntoView {
                                 type="button"
                                 class="btn"
                                 aria-label=format!("Add {} {kind}", if kind == "elector" { "an" } else { "a" })
-                                on:click=on_click(move |_| ctx.send(PlayerCommand::AddApp(kind)))
+                                on:click=move |_| player.dispatch(PlayerCommand::AddApp(kind))
                             >
                                 {icon.view()}
                                 <span>{capitalized(kind)}</span>

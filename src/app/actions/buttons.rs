@@ -5,23 +5,18 @@ use leptos::prelude::*;
 use crate::view::Entity;
 use crate::view::actions::table::Offer;
 
-use crate::app::erased::{on_click, view};
-use crate::app::state::handle::Ctx;
-use crate::app::state::overlays::Tools;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::overlays::Overlays;
 use crate::app::widgets::icon::Icon;
 
 /// The number of buttons that are always shown.
 const USUAL: usize = 4;
 
 /// Returns the buttons of a thing.
-pub(crate) fn offers(ctx: Ctx, entity: &Entity) -> AnyView {
-    let mut usual = Vec::new();
-    for (label, offer) in ctx.offers(entity) {
-        usual.push(button(ctx, label, offer, entity));
-    }
-    if usual.is_empty() {
-        return ().into_any();
-    }
+pub(crate) fn action_buttons(player: PlayerHandle, entity: &Entity) -> impl IntoView + use<> {
+    let buttons = player.menu_actions(entity).into_iter();
+    let mut usual: Vec<_> =
+        buttons.map(|(label, offer)| button(player, label, offer, entity)).collect();
     let more = usual.split_off(usual.len().min(USUAL));
     let more = (!more.is_empty()).then(|| {
         view! {
@@ -31,20 +26,27 @@ pub(crate) fn offers(ctx: Ctx, entity: &Entity) -> AnyView {
             </details>
         }
     });
-    view! {
-        <div class="offers" role="group" aria-label="Commands" data-testid="offers">
-            {usual}
-            {more}
-        </div>
-    }
+    (!usual.is_empty()).then(|| {
+        view! {
+            <div class="offers" role="group" aria-label="Commands" data-testid="offers">
+                {usual}
+                {more}
+            </div>
+        }
+    })
 }
 
 /// Returns the button of an action.
-pub(crate) fn button(ctx: Ctx, label: String, offer: Offer, entity: &Entity) -> AnyView {
-    let tools = expect_context::<Tools>();
+pub(crate) fn button(
+    player: PlayerHandle,
+    label: String,
+    offer: Offer,
+    entity: &Entity,
+) -> impl IntoView + use<> {
+    let overlays = expect_context::<Overlays>();
     let entity = entity.clone();
     view! {
-        <button type="button" class="btn" on:click=on_click(move |_| tools.take(ctx, offer, &entity))>
+        <button type="button" class="btn" on:click=move |_| overlays.start_action(player, offer, &entity)>
             {Icon::of_offer(offer.line).view()}
             <span>{label}</span>
         </button>

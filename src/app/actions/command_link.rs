@@ -5,24 +5,20 @@ use wasm_bindgen::JsCast;
 
 use crate::console::{Part, commands_in};
 
-use crate::app::erased::{on_click, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// Draws a text in which the commands are buttons.
-pub(crate) fn runnable(ctx: Ctx, text: &str) -> AnyView {
-    let mut parts = Vec::new();
-    for part in commands_in(text) {
-        parts.push(match part {
-            Part::Text(text) => text.to_owned().into_any(),
-            Part::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
-            Part::Command(line) => command(ctx, line.to_owned()),
-        });
-    }
-    parts.into_any()
+pub(crate) fn with_command_links(player: PlayerHandle, text: &str) -> impl IntoView + use<> {
+    let part = |part| match part {
+        Part::Text(text) => text.to_owned().into_any(),
+        Part::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
+        Part::Command(line) => command(player, line.to_owned()).into_any(),
+    };
+    commands_in(text).into_iter().map(part).collect_view()
 }
 
 /// Returns a command that a click runs.
-pub(crate) fn command(ctx: Ctx, line: String) -> AnyView {
+pub(crate) fn command(player: PlayerHandle, line: String) -> impl IntoView {
     let shown = line.clone();
     // The words of a button would not flow with the text around it.
     view! {
@@ -31,7 +27,7 @@ pub(crate) fn command(ctx: Ctx, line: String) -> AnyView {
             tabindex="0"
             class="word code"
             title="Run this command"
-            on:click=on_click(move |_| ctx.run(&line))
+            on:click=move |_| player.run_line(&line)
             on:keydown=move |event| {
                 if matches!(event.key().as_str(), "Enter" | " ") {
                     event.prevent_default();
@@ -47,9 +43,9 @@ pub(crate) fn command(ctx: Ctx, line: String) -> AnyView {
 }
 
 /// Returns a command that wraps only between its words, not after a hyphen.
-pub(crate) fn whole_words(line: &str) -> AnyView {
+pub(crate) fn whole_words(line: &str) -> impl IntoView + use<> {
     let words = line
         .split_inclusive(' ')
         .map(|word| view! { <span class="whole">{word.to_owned()}</span> });
-    words.collect_view().into_any()
+    words.collect_view()
 }

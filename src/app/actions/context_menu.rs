@@ -7,21 +7,20 @@ use wasm_bindgen::JsCast;
 use crate::view::base::format::rounded;
 use crate::view::model::Action;
 
-use super::fault_levels::dials;
-use crate::app::erased::{Memo, effect, on_click, reactive_view, view};
-use crate::app::state::handle::Ctx;
-use crate::app::state::overlays::Tools;
+use super::fault_levels::fault_levels;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::overlays::Overlays;
 use crate::app::widgets::icon::Icon;
 
 /// The menu, if it is open.
 #[component]
-pub(crate) fn Menu() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let tools = expect_context::<Tools>();
+pub(crate) fn ContextMenu() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let overlays = expect_context::<Overlays>();
     let node = NodeRef::<Div>::new();
     // The items do not change while the menu is open, so none moves under the finger.
-    let open = Memo::new(move |_| tools.menu.get());
-    effect(move |_| {
+    let open = Memo::new(move |_| overlays.menu.get());
+    Effect::new(move |_| {
         if let (Some(menu), Some(_)) = (node.get(), open.get()) {
             focus_item(&menu, 0);
         }
@@ -29,39 +28,39 @@ pub(crate) fn Menu() -> impl IntoView {
     let outside = window_event_listener(leptos::ev::pointerdown, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<web_sys::Node>().ok());
         if node.get_untracked().is_some_and(|menu| !menu.contains(target.as_ref())) {
-            tools.menu.set(None);
+            overlays.menu.set(None);
         }
     });
     on_cleanup(move || outside.remove());
-    reactive_view(move || {
+    move || {
         let (x, y) = open.get()?;
-        let (title, actions, more) = ctx.frame.with_untracked(|frame| {
-            let inspection = frame.inspection.as_ref();
+        let (title, actions, more) = player.model.with_untracked(|model| {
+            let inspection = model.inspection.as_ref();
             let actions = inspection.map_or_else(Vec::new, |of| of.actions.clone());
             let title = inspection.map_or_else(String::new, |of| of.title.clone());
-            (title, actions, frame.faults.more.clone())
+            (title, actions, model.faults.more.clone())
         });
         let name = format!("Actions for {title}");
-        let selected = ctx.selection();
-        let offers = selected.iter().flat_map(|of| ctx.offers(of)).collect::<Vec<_>>();
+        let selected = player.selection();
+        let offers = selected.iter().flat_map(|of| player.menu_actions(of)).collect::<Vec<_>>();
         let offers = offers.into_iter().map(move |(label, offer)| {
             let selected = selected.clone();
             let take = move |_| {
                 if let Some(selected) = &selected {
-                    tools.take(ctx, offer, selected);
+                    overlays.start_action(player, offer, selected);
                 }
             };
             view! {
-                <button type="button" role="menuitem" tabindex="-1" class="menu__item" on:click=on_click(take)>
+                <button type="button" role="menuitem" tabindex="-1" class="menu__item" on:click=take>
                     {Icon::of_offer(offer.line).view()}
                     <span>{label}</span>
                 </button>
             }
         });
-        let offers: Vec<AnyView> = offers.collect();
+        let offers: Vec<_> = offers.collect();
         let any = !(actions.is_empty() && offers.is_empty() && more.is_empty());
         let items = move |actions: Vec<Action>| {
-            actions.into_iter().map(|action| item(ctx, tools, action)).collect_view()
+            actions.into_iter().map(|action| item(player, overlays, action)).collect_view()
         };
         any.then(|| {
             view! {
@@ -72,20 +71,20 @@ pub(crate) fn Menu() -> impl IntoView {
                     node_ref=node
                     style:left=format!("clamp(8px, {}px, calc(100vw - 282px))", rounded(x, 0))
                     style:top=format!("clamp(8px, {}px, calc(100vh - 492px))", rounded(y, 0))
-                    on:keydown=move |event| on_key(&event, tools, node)
+                    on:keydown=move |event| on_key(&event, overlays, node)
                 >
                     <p class="kick" aria-hidden="true">{title}</p>
                     {items(actions)}
                     {offers}
                     {items(more)}
-                    {dials(ctx, Some(tools))}
+                    {fault_levels(player, Some(overlays))}
                 </div>
             }
         })
-    })
+    }
 }
 
-fn item(ctx: Ctx, tools: Tools, action: Action) -> impl IntoView {
+fn item(player: PlayerHandle, overlays: Overlays, action: Action) -> impl IntoView {
     let Action { label, fault, kind, input } = action;
     view! {
         <button
@@ -94,7 +93,7 @@ fn item(ctx: Ctx, tools: Tools, action: Action) -> impl IntoView {
             tabindex="-1"
             class="menu__item"
             class:danger=fault
-            on:click=on_click(move |_| tools.choose(ctx, input.clone()))
+            on:click=move |_| overlays.apply_input(player, input.clone())
         >
             {Icon::of_action(kind).view()}
             <span>{label}</span>
@@ -102,7 +101,7 @@ fn item(ctx: Ctx, tools: Tools, action: Action) -> impl IntoView {
     }
 }
 
-fn on_key(event: &web_sys::KeyboardEvent, tools: Tools, node: NodeRef<Div>) {
+fn on_key(event: &web_sys::KeyboardEvent, overlays: Overlays, node: NodeRef<Div>) {
     let Some(menu) = node.get_untracked() else { return };
     match event.key().as_str() {
         "ArrowDown" | "ArrowRight" => step(&menu, 1),
@@ -110,7 +109,7 @@ fn on_key(event: &web_sys::KeyboardEvent, tools: Tools, node: NodeRef<Div>) {
         "Home" => focus_item(&menu, 0),
         "End" => focus_item(&menu, -1),
         "Escape" | "Tab" => {
-            tools.close_menu();
+            overlays.close_menu();
         }
         "Enter" | " " => return event.stop_propagation(),
         _ => return,

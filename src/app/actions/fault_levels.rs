@@ -8,15 +8,14 @@ use leptos::prelude::*;
 
 use crate::view::model::{Choice, Dial};
 
-use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
-use crate::app::state::overlays::Tools;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::overlays::Overlays;
 use crate::app::widgets::icon::Icon;
 
 /// Returns the rows. A press in a menu closes it.
-pub(crate) fn dials(ctx: Ctx, menu: Option<Tools>) -> AnyView {
+pub(crate) fn fault_levels(player: PlayerHandle, menu: Option<Overlays>) -> impl IntoView {
     let in_menu = menu.is_some();
-    let now = Memo::new(move |_| ctx.frame.read().faults.dials.clone());
+    let now = Memo::new(move |_| player.model.read().faults.dials.clone());
     // The choices, without the parts that change by themselves.
     let offered = Memo::new(move |_| {
         let mut dials = now.get();
@@ -43,14 +42,14 @@ pub(crate) fn dials(ctx: Ctx, menu: Option<Tools>) -> AnyView {
                     role=in_menu.then_some("menuitemradio")
                     tabindex=in_menu.then_some("-1")
                     aria-label=label
-                    aria-checked=reactive_attr(move || on(in_menu))
-                    aria-pressed=reactive_attr(move || on(!in_menu))
-                    aria-disabled=reactive_attr(move || refused().is_some().to_string())
-                    title=reactive_attr(refused)
-                    on:click=on_click(move |_| match menu {
-                        Some(tools) => tools.choose(ctx, input.clone()),
-                        None => ctx.act(input.clone()),
-                    })
+                    aria-checked=move || on(in_menu)
+                    aria-pressed=move || on(!in_menu)
+                    aria-disabled=move || refused().is_some().to_string()
+                    title=refused
+                    on:click=move |_| match menu {
+                        Some(overlays) => overlays.apply_input(player, input.clone()),
+                        None => player.apply_input(input.clone()),
+                    }
                 >
                     {text}
                 </button>
@@ -64,5 +63,5 @@ pub(crate) fn dials(ctx: Ctx, menu: Option<Tools>) -> AnyView {
             </div>
         }
     };
-    reactive_view(move || offered.get().into_iter().enumerate().map(row).collect_view()).into_any()
+    move || offered.get().into_iter().enumerate().map(row).collect_view()
 }

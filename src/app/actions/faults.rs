@@ -8,28 +8,27 @@ use crate::view::model::Broken;
 use crate::world::Input;
 use crate::world::faults::{CRASH, partition};
 
-use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
-use crate::app::state::overlays::Tools;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::overlays::Overlays;
 use crate::app::widgets::icon::Icon;
 use crate::app::widgets::popover::Popover;
 
 /// The button with the number of active faults; it opens the list and the partition.
 #[component]
 pub(crate) fn FaultList() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let tools = expect_context::<Tools>();
-    let broken = Memo::new(move |_| ctx.frame.read().faults.broken.clone());
-    let parties = Memo::new(move |_| ctx.frame.read().faults.parties.clone());
+    let player = expect_context::<PlayerHandle>();
+    let overlays = expect_context::<Overlays>();
+    let broken = Memo::new(move |_| player.model.read().faults.broken.clone());
+    let parties = Memo::new(move |_| player.model.read().faults.parties.clone());
     let ticked = RwSignal::new(Vec::<String>::new());
     let done = RwSignal::new(0_u32);
     let button = view! {
         {Icon::Bolt.view()}
         <span>"Faults"</span>
-        {reactive_view(move || {
+        {move || {
             let count = broken.with(Vec::len);
             (count > 0).then(|| view! { <span class="fault-list__count">{format!("{count} active")}</span> })
-        })}
+        }}
     };
     let close = move || done.update(|n| *n += 1);
     let part = move |_| {
@@ -40,15 +39,15 @@ pub(crate) fn FaultList() -> impl IntoView {
         if one.is_empty() || other.is_empty() {
             return;
         }
-        let silent = tools.silent.get_untracked();
-        ctx.act(Input::Fault(partition(&[one, other], silent)));
+        let silent = overlays.silent.get_untracked();
+        player.apply_input(Input::Fault(partition(&[one, other], silent)));
         ticked.set(Vec::new());
         close();
     };
     // The server whose crash is most instructive.
     let leader = Memo::new(move |_| {
-        let frame = ctx.frame.read();
-        let leader = frame.stage.servers.iter().find(|server| server.crowned)?;
+        let model = player.model.read();
+        let leader = model.stage.servers.iter().find(|server| server.crowned)?;
         Some((leader.full_name.to_string(), leader.name.text.clone()))
     });
     let idle = move || {
@@ -56,71 +55,71 @@ pub(crate) fn FaultList() -> impl IntoView {
         count == 0 || parties.with(|all| count >= all.len())
     };
     view! {
-        <Popover class="fault-list" button=button done=done>
+        <Popover class="fault-list" button=button.into_any() done=done>
             <section class="fault-list__part" data-testid="broken">
-                {reactive_view(move || {
+                {move || {
                     leader
                         .get()
                         .map(|(process, name)| {
                             let kill = move |_| {
-                                ctx.act(CRASH.at(process.clone()));
+                                player.apply_input(CRASH.at(process.clone()));
                                 close();
                             };
                             view! {
-                                <button type="button" class="btn danger" on:click=on_click(kill)>
+                                <button type="button" class="btn danger" on:click=kill>
                                     {Icon::Fault(&CRASH).view()}
                                     <span>{format!("Kill leader {name}")}</span>
                                 </button>
                             }
                         })
-                })}
+                }}
                 <h2 class="kick">"Active faults"</h2>
                 <button
                     type="button"
                     class="btn"
-                    aria-disabled=reactive_attr(move || broken.with(Vec::is_empty).to_string())
-                    on:click=on_click(move |_| {
+                    aria-disabled=move || broken.with(Vec::is_empty).to_string()
+                    on:click=move |_| {
                         if !broken.with_untracked(Vec::is_empty) {
-                            ctx.act(Input::HealAll);
+                            player.apply_input(Input::HealAll);
                             // The effect should be visible.
                             close();
                         }
-                    })
+                    }
                 >
                     {Icon::Heal.view()}
                     <span>"Heal all"</span>
                 </button>
-                {reactive_view(move || list(ctx, broken.get(), done))}
+                {move || list(player, broken.get(), done)}
                 <p class="quiet">"To break one thing, select it."</p>
             </section>
             <section class="fault-list__part" data-testid="partition">
                 <h2 class="kick">"Partition"</h2>
                 <fieldset class="fault-list__sides">
                     <legend>"Isolate from the others"</legend>
-                    {reactive_view(move || {
-                        parties.get().into_iter().map(|name| tick(ticked, name)).collect_view()
-                    })}
+                    {move || {
+                        parties.get().into_iter().map(|name| side_checkbox(ticked, name)).collect_view()
+                    }}
                 </fieldset>
                 <label class="check">
                     <input
                         type="checkbox"
-                        prop:checked=reactive_attr(move || tools.silent.get())
-                        on:change=move |event| tools.silent.set(event_target_checked(&event))
+                        prop:checked=move || overlays.silent.get()
+                        on:change=move |event| overlays.silent.set(event_target_checked(&event))
                     />
                     "Drop silently (no TCP reset)"
                 </label>
                 <div class="fault-list__row">
-                    <button type="button" class="btn danger" aria-disabled=reactive_attr(move || idle().to_string()) on:click=on_click(part)>
+                    <button type="button" class="btn danger" aria-disabled=move || idle().to_string() on:click=part>
                         {Icon::Scissors.view()}
                         <span>"Isolate selected"</span>
                     </button>
                     <button
                         type="button"
                         class="btn danger"
-                        on:click=on_click(move |_| {
-                            tools.cutting.set(true);
+                        on:click=move |_| {
+                            overlays.cutting.set(true);
                             close();
-                        })
+                        }
                     >
                         {Icon::Scissors.view()}
                         <span>"Draw a line to cut"</span>
@@ -133,30 +132,30 @@ pub(crate) fn FaultList() -> impl IntoView {
 
 /// Returns the active faults. The panel closes when one is selected or the last one is healed; until then,
 /// the next one can be healed.
-fn list(ctx: Ctx, broken: Vec<Broken>, done: RwSignal<u32>) -> AnyView {
+fn list(player: PlayerHandle, broken: Vec<Broken>, done: RwSignal<u32>) -> AnyView {
     let is_last = broken.len() == 1;
     if broken.is_empty() {
-        return view! { <p class="quiet">"Nothing is broken."</p> };
+        return view! { <p class="quiet">"Nothing is broken."</p> }.into_any();
     }
     let rows = broken.into_iter().map(|Broken { text, entity, mend }| {
         let label = format!("Heal: {text}");
         let show = move |_| {
-            ctx.select(Some(entity.clone()));
+            player.select(Some(entity.clone()));
             done.update(|n| *n += 1);
         };
         view! {
             <li>
-                <button type="button" class="entity" on:click=on_click(show)>{text}</button>
+                <button type="button" class="entity" on:click=show>{text}</button>
                 {(!mend.is_empty())
                     .then(|| {
                         let heal = move |_| {
-                            mend.iter().for_each(|input| ctx.act(input.clone()));
+                            mend.iter().for_each(|input| player.apply_input(input.clone()));
                             if is_last {
                                 done.update(|n| *n += 1);
                             }
                         };
                         view! {
-                            <button type="button" class="btn ghost" aria-label=label on:click=on_click(heal)>
+                            <button type="button" class="btn ghost" aria-label=label on:click=heal>
                                 {Icon::Heal.view()}
                                 <span>"Heal"</span>
                             </button>
@@ -165,17 +164,17 @@ fn list(ctx: Ctx, broken: Vec<Broken>, done: RwSignal<u32>) -> AnyView {
             </li>
         }
     });
-    view! { <ul class="fault-list__list">{rows.collect_view()}</ul> }
+    view! { <ul class="fault-list__list">{rows.collect_view()}</ul> }.into_any()
 }
 
 /// Returns a checkbox for a process to isolate.
-fn tick(ticked: RwSignal<Vec<String>>, name: String) -> impl IntoView {
+fn side_checkbox(ticked: RwSignal<Vec<String>>, name: String) -> impl IntoView {
     let (own, shown) = (name.clone(), name.clone());
     view! {
         <label class="check">
             <input
                 type="checkbox"
-                prop:checked=reactive_attr(move || ticked.with(|all| all.contains(&own)))
+                prop:checked=move || ticked.with(|all| all.contains(&own))
                 on:change=move |event| {
                     let on = event_target_checked(&event);
                     ticked.update(|all| {
@@ -193,20 +192,20 @@ fn tick(ticked: RwSignal<Vec<String>>, name: String) -> impl IntoView {
 
 /// The note over the stage while a cut is drawn, with a button that cancels it.
 #[component]
-pub(crate) fn CutNote() -> impl IntoView {
-    let tools = expect_context::<Tools>();
-    reactive_view(move || {
-        tools.cutting.get().then(|| {
-            let what = if tools.silent.get() { "block" } else { "cut" };
+pub(crate) fn CutHint() -> impl IntoView {
+    let overlays = expect_context::<Overlays>();
+    move || {
+        overlays.cutting.get().then(|| {
+            let what = if overlays.silent.get() { "block" } else { "cut" };
             view! {
                 <p class="cut-note" role="status">
                     {Icon::Scissors.view()}
                     <span>{format!("Draw a line across the links you want to {what}.")}</span>
-                    <button type="button" class="btn ghost" on:click=on_click(move |_| tools.cutting.set(false))>"Cancel (Esc)"</button>
+                    <button type="button" class="btn ghost" on:click=move |_| overlays.cutting.set(false)>"Cancel (Esc)"</button>
                 </p>
             }
         })
-    })
+    }
 }
 
 /// Opens the list and focuses it, or closes it.

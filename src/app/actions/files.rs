@@ -18,8 +18,7 @@ use crate::view::query::files::{FilePanel, get, put, too_large};
 use crate::world::Input;
 
 use crate::app::browser::download::save;
-use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// The number of bytes that are read and hashed at a time.
 const SLICE: u32 = 1 << 20;
@@ -38,7 +37,7 @@ struct Work {
 /// The shared state of the panel's parts.
 #[derive(Clone, Copy)]
 struct Files {
-    ctx: Ctx,
+    player: PlayerHandle,
     work: RwSignal<Option<Work>>,
     /// The reason why a file was refused, or why a download failed.
     note: RwSignal<Option<String>>,
@@ -49,16 +48,16 @@ struct Files {
 /// The uploads and downloads of the selected store; nothing if none is selected.
 #[component]
 pub(crate) fn Files() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     let files = Files {
-        ctx,
+        player,
         work: RwSignal::new(None),
         note: RwSignal::new(None),
         wanted: RwSignal::new(None),
     };
     let panel = Memo::new(move |_| {
-        ctx.frame.track();
-        ctx.files()
+        player.model.track();
+        player.files()
     });
     let store = Memo::new(move |_| {
         panel.with(|panel| {
@@ -67,53 +66,53 @@ pub(crate) fn Files() -> impl IntoView {
     });
     let objects =
         Memo::new(move |_| panel.with(|panel| panel.as_ref().map(|panel| panel.objects.clone())));
-    effect(move |_| {
-        ctx.frame.track();
-        files.save_what_came();
+    Effect::new(move |_| {
+        player.model.track();
+        files.save_finished_download();
     });
     // Files that were dropped on a store on the stage.
-    effect(move |_| {
-        let Some((store, list)) = ctx.dropped.get() else { return };
-        ctx.dropped.set(None);
-        if let Some(FilePanel { bucket, client: Some(client), .. }) = ctx.files_of(&store) {
-            ctx.select(Some(store));
-            files.take(Some(list), &bucket, &client);
+    Effect::new(move |_| {
+        let Some((store, list)) = player.dropped_files.get() else { return };
+        player.dropped_files.set(None);
+        if let Some(FilePanel { bucket, client: Some(client), .. }) = player.files_of(&store) {
+            player.select(Some(store));
+            files.upload(Some(list), &bucket, &client);
         }
     });
     view! {
-        {reactive_view(move || {
+        {move || {
             store
                 .get()
                 .map(|(bucket, sealed, client)| {
                     let (Some(client), false) = (client, sealed) else {
                         let why = if sealed { "This store is sealed: you cannot add files." } else { "No app here can upload files." };
-                        return view! { <p class="drop__note">{why}</p> };
+                        return view! { <p class="drop__note">{why}</p> }.into_any();
                     };
-                    target(files, bucket, client)
+                    target(files, bucket, client).into_any()
                 })
-        })}
+        }}
         {progress(files, panel)}
-        {reactive_view(move || {
+        {move || {
             let (_, _, client) = store.get()?;
             let objects = objects.get().filter(|objects| !objects.is_empty())?;
             Some(downloads(files, client?, store.get()?.0, objects))
-        })}
+        }}
     }
 }
 
 /// Returns the place to drop files on, which is also a button.
-fn target(files: Files, bucket: String, client: (ProcId, String)) -> AnyView {
+fn target(files: Files, bucket: String, client: (ProcId, String)) -> impl IntoView {
     let over = RwSignal::new(false);
     let label = format!("Choose a file for {bucket}");
     let take = {
         let (bucket, client) = (bucket.clone(), client.clone());
-        move |list: Option<web_sys::FileList>| files.take(list, &bucket, &client)
+        move |list: Option<web_sys::FileList>| files.upload(list, &bucket, &client)
     };
     let dropped = take.clone();
     view! {
         <label
             class="drop"
-            class:over=reactive_attr(move || over.get())
+            class:over=move || over.get()
             data-testid="drop"
             on:dragover=move |event: web_sys::DragEvent| {
                 event.prevent_default();
@@ -145,7 +144,7 @@ fn target(files: Files, bucket: String, client: (ProcId, String)) -> AnyView {
 
 /// Returns the progress of files, and errors. A bar is not drawn anew while its number goes up, so its button
 /// stays under the finger.
-fn progress(files: Files, panel: Memo<Option<FilePanel>>) -> AnyView {
+fn progress(files: Files, panel: Memo<Option<FilePanel>>) -> impl IntoView {
     let work =
         Memo::new(move |_| files.work.with(|work| work.as_ref().map(|work| work.what.clone())));
     let transfers = Memo::new(move |_| {
@@ -157,16 +156,16 @@ fn progress(files: Files, panel: Memo<Option<FilePanel>>) -> AnyView {
         })
     });
     view! {
-        {reactive_view(move || {
+        {move || {
             work.get()
                 .map(|what| {
                     let far = Signal::derive(move || {
                         files.work.with(|work| work.as_ref().map_or((0, 1), |work| (work.done, work.all)))
                     });
-                    bar(what, far, on_click(move |_| files.work.set(None)))
+                    bar(what, far, move |_| files.work.set(None))
                 })
-        })}
-        {reactive_view(move || {
+        }}
+        {move || {
             transfers
                 .get()
                 .map(|(client, transfers)| {
@@ -181,12 +180,12 @@ fn progress(files: Files, panel: Memo<Option<FilePanel>>) -> AnyView {
                                     this.map_or((1, 1), |it| (it.done, it.all))
                                 })
                             });
-                            bar(what, far, on_click(move |_| files.cancel(&client, op)))
+                            bar(what, far, move |_| files.cancel(&client, op))
                         })
                         .collect_view()
                 })
-        })}
-        {reactive_view(move || files.note.get().map(|note| view! { <p class="drop__note" role="alert">{note}</p> }))}
+        }}
+        {move || files.note.get().map(|note| view! { <p class="drop__note" role="alert">{note}</p> })}
     }
 }
 
@@ -194,20 +193,20 @@ fn progress(files: Files, panel: Memo<Option<FilePanel>>) -> AnyView {
 fn bar(
     what: String,
     far: Signal<(u64, u64)>,
-    stop: Box<dyn FnMut(leptos::ev::MouseEvent)>,
-) -> AnyView {
+    stop: impl FnMut(leptos::ev::MouseEvent) + 'static,
+) -> impl IntoView {
     let percent = move || {
         let (done, all) = far.get();
         done * 100 / all.max(1)
     };
     view! {
         <div class="drop__note" data-testid="upload">
-            <span>{what.clone()} " " {reactive_view(move || format!("{} %", percent()))}</span>
+            <span>{what.clone()} " " {move || format!("{} %", percent())}</span>
             <progress
                 class="drop__bar"
                 aria-label=what.clone()
                 max="100"
-                value=reactive_attr(move || percent().to_string())
+                value=move || percent().to_string()
             ></progress>
             <button type="button" class="btn" aria-label=format!("Cancel: {what}") on:click=stop>
                 "Cancel"
@@ -222,7 +221,7 @@ fn downloads(
     client: (ProcId, String),
     bucket: String,
     objects: Vec<(String, u64, String)>,
-) -> AnyView {
+) -> impl IntoView {
     view! {
         <ul class="drop__note" aria-label="Download" data-testid="downloads">
             {objects
@@ -233,7 +232,7 @@ fn downloads(
                     let fetch = move |_| files.fetch(&client, &bucket, &name);
                     view! {
                         <li>
-                            <button type="button" class="btn" on:click=on_click(fetch)>
+                            <button type="button" class="btn" on:click=fetch>
                                 {text}
                             </button>
                         </li>
@@ -246,7 +245,7 @@ fn downloads(
 
 impl Files {
     /// Reads the first of some files and uploads it to a store.
-    fn take(self, list: Option<web_sys::FileList>, bucket: &str, client: &(ProcId, String)) {
+    fn upload(self, list: Option<web_sys::FileList>, bucket: &str, client: &(ProcId, String)) {
         let Some(list) = list else { return };
         // A dragged folder or text is no file.
         let Some(file) = list.get(0) else { return };
@@ -280,9 +279,9 @@ impl Files {
     }
 
     /// Sets the number of finished bytes. Returns false if the user has cancelled the work.
-    fn goes_on(self, what: &str, done: u64) -> bool {
-        let goes_on = |work: &Work| work.what == what;
-        if !self.work.with_untracked(|work| work.as_ref().is_some_and(goes_on)) {
+    fn report_progress(self, what: &str, done: u64) -> bool {
+        let is_same = |work: &Work| work.what == what;
+        if !self.work.with_untracked(|work| work.as_ref().is_some_and(is_same)) {
             return false;
         }
         self.work.update(|work| work.iter_mut().for_each(|work| work.done = done));
@@ -316,7 +315,7 @@ impl Files {
             read.copy_to(part);
             hasher.update(part);
             done = end;
-            if !self.goes_on(&format!("Reading {name}"), done.into()) {
+            if !self.report_progress(&format!("Reading {name}"), done.into()) {
                 return None;
             }
         }
@@ -325,43 +324,43 @@ impl Files {
 
     fn store(self, file: Arc<File>, bucket: &str, (process, client): (ProcId, String)) {
         let (name, size) = (file.name.clone(), file.size);
-        self.ctx.offer(Arc::clone(&file));
+        self.player.add_file(Arc::clone(&file));
         let input = put(&client, bucket, Content::File(file), &name);
-        let op = self.ctx.operate(process, input);
+        let op = self.player.start_operation(process, input);
         if let (Some(op), true) = (op, size > WATCHED) {
-            self.ctx.send(PlayerCommand::RunOperation(process, op));
+            self.player.dispatch(PlayerCommand::RunOperation(process, op));
         }
     }
 
     /// Cancels a transfer. The chunks of a cancelled upload stay in the stream as orphans.
     fn cancel(self, client: &str, op: OpId) {
         self.wanted.set(None);
-        self.ctx.act(Input::Call { client: client.to_owned(), call: Call::Cancel { op } });
+        self.player
+            .apply_input(Input::Call { client: client.to_owned(), call: Call::Cancel { op } });
     }
 
     fn fetch(self, client: &(ProcId, String), bucket: &str, name: &str) {
         self.note.set(None);
         let (process, client) = client;
-        if let Some(op) = self.ctx.operate(*process, get(client, bucket, name)) {
+        if let Some(op) = self.player.start_operation(*process, get(client, bucket, name)) {
             self.wanted.set(Some((*process, op)));
-            self.ctx.send(PlayerCommand::RunOperation(*process, op));
+            self.player.dispatch(PlayerCommand::RunOperation(*process, op));
         }
     }
 
     /// Saves the requested object, once it is there.
-    fn save_what_came(self) {
+    fn save_finished_download(self) {
         let Some((client, op)) = self.wanted.get_untracked() else { return };
-        let Some(got) = self.ctx.got(client, op) else { return };
+        let Some(got) = self.player.download_result(client, op) else { return };
         self.wanted.set(None);
         match got {
             Ok((name, chunks)) => {
                 let what = format!("Saving {name}");
                 self.begin(what.clone(), chunks.iter().map(|chunk| chunk.len() as u64).sum());
                 spawn_local(async move {
-                    let told = what.clone();
-                    save(name, chunks, Box::new(move |done| self.goes_on(&told, done))).await;
+                    save(name, chunks, |done| self.report_progress(&what, done)).await;
                     // Unless something else was begun meanwhile.
-                    if self.goes_on(&what, 0) {
+                    if self.report_progress(&what, 0) {
                         self.work.set(None);
                     }
                 });

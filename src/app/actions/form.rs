@@ -10,17 +10,16 @@ use wasm_bindgen::JsCast;
 use crate::console::form::{Control, Field, step};
 use crate::console::{Form, LineKind, Output, State};
 
-use super::command_link::runnable;
-use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
-use crate::app::state::overlays::{Tools, back_to_stage};
+use super::command_link::with_command_links;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::overlays::{Overlays, focus_stage};
 use crate::app::state::viewport::{is_narrow, is_phone};
-use crate::app::widgets::drag_number::dragged;
+use crate::app::widgets::drag_number::drag_number;
 use crate::app::widgets::icon::Icon;
 
 /// A form that is being filled in.
 #[derive(Clone, Copy)]
-struct Filling {
+struct FormState {
     form: RwSignal<Option<Form>>,
     /// True once it was sent: then empty fields are wrong, too.
     tried: RwSignal<bool>,
@@ -35,7 +34,7 @@ struct Filling {
     rejected: Memo<Option<Option<usize>>>,
 }
 
-impl Filling {
+impl FormState {
     /// Returns the line that the form writes.
     fn written(self) -> String {
         self.form.with(|form| form.as_ref().map(Form::line)).unwrap_or_default()
@@ -47,8 +46,8 @@ impl Filling {
     }
 
     /// Returns the server's error about a field, or one that is about none.
-    fn refusal(self, ctx: Ctx, about: Option<usize>) -> Option<AnyView> {
-        (self.rejected.get()? == about).then(|| refusal(ctx, self.answer.get()))
+    fn refusal(self, player: PlayerHandle, about: Option<usize>) -> Option<impl IntoView> {
+        (self.rejected.get()? == about).then(|| refusal(player, self.answer.get()))
     }
 
     /// Sets the value of a field.
@@ -64,12 +63,12 @@ impl Filling {
 /// The open form, if there is one.
 #[component]
 pub(crate) fn ActionForm() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let tools = expect_context::<Tools>();
+    let player = expect_context::<PlayerHandle>();
+    let overlays = expect_context::<Overlays>();
     let dialog = NodeRef::<Dialog>::new();
-    effect(move |_| {
+    Effect::new(move |_| {
         let Some(dialog) = dialog.get() else { return };
-        match (tools.form.with(Option::is_some), dialog.open()) {
+        match (overlays.form.with(Option::is_some), dialog.open()) {
             (true, false) => {
                 let _ = dialog.show_modal();
                 // On a small screen, the keyboard would cover the form.
@@ -82,18 +81,18 @@ pub(crate) fn ActionForm() -> impl IntoView {
         }
     });
     let closed = move |_| {
-        tools.form.set(None);
+        overlays.form.set(None);
         // The button that opened it has the focus again, if it still exists.
         if document().active_element().is_none_or(|element| element.tag_name() == "BODY") {
-            back_to_stage();
+            focus_stage();
         }
     };
     // The elements stay while the form is filled in.
     let title =
-        Memo::new(move |_| tools.form.with(|form| form.as_ref().map(|form| form.title.clone())));
+        Memo::new(move |_| overlays.form.with(|form| form.as_ref().map(|form| form.title.clone())));
     view! {
         <dialog class="form" node_ref=dialog aria-labelledby="form-title" data-testid="form" on:close=closed>
-            {reactive_view(move || title.get().map(|title| contents(ctx, tools, title)))}
+            {move || title.get().map(|title| contents(player, overlays, title))}
         </dialog>
     }
 }
@@ -110,36 +109,36 @@ fn focus(selector: &str) {
     }
 }
 
-fn contents(ctx: Ctx, tools: Tools, title: String) -> AnyView {
+fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl IntoView {
     let (line, sent) = (RwSignal::new(String::new()), RwSignal::new(None));
     let answer = Memo::new(move |_| {
         let (line, before) = (line.get(), sent.get()?);
-        ctx.console.track();
-        ctx.outputs(&line).into_iter().nth(before)
+        player.console_version.track();
+        player.outputs(&line).into_iter().nth(before)
     });
     let rejected = Memo::new(move |_| {
         let answer = answer.get().filter(|answer| answer.state == State::Failed)?;
-        let form = tools.form.get_untracked()?;
+        let form = overlays.form.get_untracked()?;
         Some(answer.err_code.and_then(|err_code| form.rejected(err_code)))
     });
     let tried = RwSignal::new(false);
-    let filling = Filling { form: tools.form, tried, line, sent, answer, rejected };
-    let form = tools.form.get_untracked();
+    let filling = FormState { form: overlays.form, tried, line, sent, answer, rejected };
+    let form = overlays.form.get_untracked();
     let fields = form.map(|form| form.fields).unwrap_or_default();
     let count = fields.len();
     let (mut first, mut more) = (Vec::new(), Vec::new());
     for (n, field) in fields.into_iter().enumerate().filter(|(_, field)| !field.is_fixed) {
         let rows = if field.is_first { &mut first } else { &mut more };
-        rows.push(row(ctx, filling, n, field));
+        rows.push(row(player, filling, n, field));
     }
     let state = move || answer.with(|answer| answer.as_ref().map(|answer| answer.state));
-    effect(move |_| {
+    Effect::new(move |_| {
         if matches!(state(), Some(State::Done | State::Listening)) {
-            let created = tools.form.with_untracked(|form| form.as_ref()?.creates());
-            tools.form.set(None);
+            let created = overlays.form.with_untracked(|form| form.as_ref()?.creates());
+            overlays.form.set(None);
             // The next actions are about it. On a phone, the inspector would cover it.
             if let Some(name) = created.filter(|_| !is_phone()) {
-                ctx.select_stream(&name);
+                player.select_stream(&name);
             }
         } else if let Some(Some(n)) = filling.rejected.get() {
             focus(&format!("#field-{n}"));
@@ -159,18 +158,18 @@ fn contents(ctx: Ctx, tools: Tools, title: String) -> AnyView {
         }
         let line = untrack(|| filling.written());
         filling.line.set(line.clone());
-        filling.sent.set(Some(ctx.outputs(&line).len()));
+        filling.sent.set(Some(player.outputs(&line).len()));
         match is_phone() {
             // The console's output would cover the inspector.
-            true => ctx.enter(&line),
-            false => ctx.run(&line),
+            true => player.enter_line(&line),
+            false => player.run_line(&line),
         }
     };
     view! {
         <form on:submit=submit novalidate>
             <div class="help__head">
                 <h2 id="form-title">{title}</h2>
-                <button type="button" class="btn ghost" aria-label="Close" on:click=on_click(move |_| tools.form.set(None))>
+                <button type="button" class="btn ghost" aria-label="Close" on:click=move |_| overlays.form.set(None)>
                     {Icon::Close.view()}
                 </button>
             </div>
@@ -186,11 +185,11 @@ fn contents(ctx: Ctx, tools: Tools, title: String) -> AnyView {
                         }
                     })}
             </div>
-            {reactive_view(move || filling.refusal(ctx, None))}
+            {move || filling.refusal(player, None)}
             <div class="form__foot">
-                <code aria-label="Command">{reactive_view(move || filling.written())}</code>
-                <button type="submit" class="btn pri" aria-disabled=reactive_attr(move || waits().to_string())>
-                    {reactive_view(move || if waits() { "Waiting…" } else { "Run" })}
+                <code aria-label="Command">{move || filling.written()}</code>
+                <button type="submit" class="btn pri" aria-disabled=move || waits().to_string()>
+                    {move || if waits() { "Waiting…" } else { "Run" }}
                 </button>
             </div>
         </form>
@@ -198,19 +197,19 @@ fn contents(ctx: Ctx, tools: Tools, title: String) -> AnyView {
 }
 
 /// Returns the server's error in its own words, and the story of it.
-fn refusal(ctx: Ctx, answer: Option<Output>) -> AnyView {
+fn refusal(player: PlayerHandle, answer: Option<Output>) -> impl IntoView {
     let (mut real, mut hints) = (Vec::new(), Vec::new());
     for line in answer.into_iter().flat_map(|answer| answer.lines) {
         match line.kind {
             LineKind::Error => real.push(line.text),
-            LineKind::Hint => hints.push(view! { <p>{runnable(ctx, &line.text)}</p> }),
+            LineKind::Hint => hints.push(view! { <p>{with_command_links(player, &line.text)}</p> }),
             _ => {}
         }
     }
     // If the line sent nothing, no time has passed, and the caption is about something else.
-    let typed = ctx.printed().last().map(|(entry, _)| entry.at);
-    let plain = ctx.frame.with_untracked(|frame| {
-        (typed != Some(frame.status.now)).then(|| view! { <p>{frame.caption.text()}</p> })
+    let typed = player.console_lines().last().map(|(entry, _)| entry.at);
+    let plain = player.model.with_untracked(|model| {
+        (typed != Some(model.status.now)).then(|| view! { <p>{model.caption.text()}</p> })
     });
     view! {
         <div class="form__error" role="alert" data-testid="form-error">
@@ -222,7 +221,7 @@ fn refusal(ctx: Ctx, answer: Option<Output>) -> AnyView {
 }
 
 /// Returns a field with its label, its help and its error.
-fn row(ctx: Ctx, filling: Filling, n: usize, first: Field) -> AnyView {
+fn row(player: PlayerHandle, filling: FormState, n: usize, first: Field) -> impl IntoView {
     let id = format!("field-{n}");
     let (about, label) = (format!("{id}-about"), first.label());
     let value = move || filling.read(n, |field| field.value.clone()).unwrap_or_default();
@@ -236,7 +235,7 @@ fn row(ctx: Ctx, filling: Filling, n: usize, first: Field) -> AnyView {
     });
     let help = first.flag.help;
     let field = id.clone();
-    effect(move |_| {
+    Effect::new(move |_| {
         let is_refused = filling.rejected.get() == Some(Some(n));
         let is_wrong = is_refused || error.with(Option::is_some);
         if let Some(field) = document().get_element_by_id(&field) {
@@ -249,8 +248,8 @@ fn row(ctx: Ctx, filling: Filling, n: usize, first: Field) -> AnyView {
             <label for=id>{label}</label>
             {control}
             <div id=about class="form__about">
-                {reactive_view(move || filling.refusal(ctx, Some(n)))}
-                {reactive_view(move || error.get().map(|error| view! { <strong>{error}". "</strong> }))}
+                {move || filling.refusal(player, Some(n))}
+                {move || error.get().map(|error| view! { <strong>{error}". "</strong> })}
                 {help}
             </div>
         </div>
@@ -258,12 +257,12 @@ fn row(ctx: Ctx, filling: Filling, n: usize, first: Field) -> AnyView {
 }
 
 /// Returns the element for a field's value.
-fn control(filling: Filling, n: usize, field: Field, id: String, label: &str) -> AnyView {
+fn control(filling: FormState, n: usize, field: Field, id: String, label: &str) -> AnyView {
     let about = format!("{id}-about");
     // It changes only with the value of this field.
     let value =
         Memo::new(move |_| filling.read(n, |field| field.value.clone()).unwrap_or_default());
-    let text = reactive_attr(move || value.get());
+    let text = move || value.get();
     let control = field.control();
     let typed = move |event: web_sys::Event| {
         let to = match control {
@@ -279,10 +278,10 @@ fn control(filling: Filling, n: usize, field: Field, id: String, label: &str) ->
                 type="checkbox"
                 id=id
                 aria-describedby=about
-                prop:checked=reactive_attr(move || value.get() == "true")
+                prop:checked=move || value.get() == "true"
                 on:change=typed
             />
-        },
+        }.into_any(),
         Control::Choice => {
             let mut options = field.options.clone();
             if !options.contains(&field.value) {
@@ -291,17 +290,16 @@ fn control(filling: Filling, n: usize, field: Field, id: String, label: &str) ->
             if !options.iter().any(String::is_empty) && !field.is_required() {
                 options.insert(0, String::new());
             }
-            let mut items = Vec::new();
-            for option in options {
+            let items = options.into_iter().map(|option| {
                 let shown = if option.is_empty() { "default".to_owned() } else { option.clone() };
                 let selected = option == field.value;
-                items.push(view! { <option value=option selected=selected>{shown}</option> });
-            }
-            view! { <select id=id aria-describedby=about on:change=typed>{items}</select> }
+                view! { <option value=option selected=selected>{shown}</option> }
+            });
+            view! { <select id=id aria-describedby=about on:change=typed>{items.collect_view()}</select> }.into_any()
         }
         Control::Lines => view! {
             <textarea id=id aria-describedby=about rows="2" spellcheck="false" placeholder="One per line" prop:value=text on:input=typed></textarea>
-        },
+        }.into_any(),
         Control::Text | Control::Steps => {
             let default = field.flag.default;
             let by = move |from: &str, steps: i32| {
@@ -309,10 +307,8 @@ fn control(filling: Filling, n: usize, field: Field, id: String, label: &str) ->
                 to.map(|to| filling.set(n, to)).is_some()
             };
             let list = format!("{id}-list");
-            let mut options = Vec::new();
-            for option in field.options {
-                options.push(view! { <option value=option></option> });
-            }
+            let option = |option| view! { <option value=option></option> };
+            let options = field.options.into_iter().map(option).collect_view();
             let input = view! {
                 <input
                     type="text"
@@ -338,13 +334,13 @@ fn control(filling: Filling, n: usize, field: Field, id: String, label: &str) ->
                 />
             };
             if control == Control::Text {
-                return view! { {input} <datalist id=list>{options}</datalist> };
+                return view! { {input} <datalist id=list>{options}</datalist> }.into_any();
             }
             let button = |name: &str, sign: &'static str, steps: i32| {
                 let name = format!("{name}: {label}");
-                let step = on_click(move |_| {
+                let step = move |_| {
                     by(&value.get_untracked(), steps);
-                });
+                };
                 view! { <button type="button" class="btn" aria-label=name on:click=step>{sign}</button> }
             };
             // The value when a drag begins.
@@ -356,9 +352,9 @@ fn control(filling: Filling, n: usize, field: Field, id: String, label: &str) ->
             };
             view! {
                 <div class="form__steps">
-                    {button("Less", "−", -1)} {dragged(input, Box::new(drag))} {button("More", "+", 1)}
+                    {button("Less", "−", -1)} {drag_number(input, drag)} {button("More", "+", 1)}
                 </div>
-            }
+            }.into_any()
         }
     }
 }

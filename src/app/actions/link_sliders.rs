@@ -9,21 +9,20 @@ use leptos::tachys::dom::event_target_value;
 use crate::view::base::format::px;
 use crate::view::model::{Property, SLIDERS, Tuner as Picture};
 
-use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
-use crate::app::widgets::drag_number::dragged;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::widgets::drag_number::drag_number;
 
 /// The height of the sliders on the stage when all are shown.
 const HEIGHT: f64 = 152.0;
 
 /// The sliders in the inspector; nothing unless a link is selected.
 #[component]
-pub(crate) fn Tuner() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let tuner = current(ctx);
+pub(crate) fn LinkSliders() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let tuner = current(player);
     let title = title(tuner);
     view! {
-        {reactive_view(move || {
+        {move || {
             title
                 .get()
                 .map(|title| {
@@ -31,26 +30,26 @@ pub(crate) fn Tuner() -> impl IntoView {
                     view! {
                         <section class="knobs tuner" data-testid="tuner" aria-label=name>
                             <h3 class="kick">{title}</h3>
-                            {Property::ALL.map(|property| slider(ctx, tuner, property, "link")).collect_view()}
-                            {reset(ctx, tuner)}
+                            {Property::ALL.map(|property| slider(player, tuner, property, "link")).collect_view()}
+                            {reset(player, tuner)}
                         </section>
                     }
                 })
-        })}
+        }}
     }
 }
 
 /// The sliders on the stage, at the link.
 #[component]
-pub(crate) fn StageTuner() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let tuner = current(ctx);
+pub(crate) fn StageLinkSliders() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let tuner = current(player);
     let title = title(tuner);
     let drawn = Memo::new(move |_| tuner.with(|t| t.as_ref().is_some_and(|t| t.place.is_some())));
     let corner =
         Memo::new(move |_| tuner.with(|t| t.as_ref().and_then(|t| t.place)).unwrap_or_default());
     view! {
-        {reactive_view(move || {
+        {move || {
             title
                 .get()
                 .filter(|_| drawn.get())
@@ -72,26 +71,26 @@ pub(crate) fn StageTuner() -> impl IntoView {
                             }
                         >
                             <div class="tuner tuner--stage" role="group" aria-label=name data-testid="stage-tuner">
-                                {slider(ctx, tuner, first, "stage")}
+                                {slider(player, tuner, first, "stage")}
                                 <details>
                                     <summary>
                                         <span class="tuner__title">{title}</span>
                                         <span class="tuner__more">"More"</span>
                                     </summary>
-                                    {rest.map(|property| slider(ctx, tuner, property, "stage")).collect_view()}
+                                    {rest.map(|property| slider(player, tuner, property, "stage")).collect_view()}
                                 </details>
                             </div>
                         </foreignObject>
                     }
                 })
-        })}
+        }}
     }
 }
 
 type Current = Memo<Option<std::sync::Arc<Picture>>>;
 
-fn current(ctx: Ctx) -> Current {
-    Memo::new(move |_| ctx.frame.read().tuner.clone())
+fn current(player: PlayerHandle) -> Current {
+    Memo::new(move |_| player.model.read().tuner.clone())
 }
 
 /// Returns the title: the elements stay as long as it does not change.
@@ -100,7 +99,12 @@ fn title(tuner: Current) -> Memo<Option<String>> {
 }
 
 /// Returns a slider: each step is one input.
-fn slider(ctx: Ctx, tuner: Current, property: Property, where_: &'static str) -> AnyView {
+fn slider(
+    player: PlayerHandle,
+    tuner: Current,
+    property: Property,
+    where_: &'static str,
+) -> impl IntoView {
     let steps =
         move || tuner.with(|tuner| tuner.as_ref().map(|t| t.steps(property))).unwrap_or_default();
     let at = Memo::new(move |_| tuner.with(|tuner| tuner.as_ref().map_or(0, |t| t.at(property))));
@@ -114,7 +118,7 @@ fn slider(ctx: Ctx, tuner: Current, property: Property, where_: &'static str) ->
     let step_of = |event: &web_sys::Event| event_target_value(event).parse::<usize>().ok();
     let turn = move |step: usize| {
         let input = tuner.with_untracked(|tuner| tuner.as_ref()?.turn(property, step));
-        input.into_iter().for_each(|input| ctx.act(input));
+        input.into_iter().for_each(|input| player.apply_input(input));
     };
     let drag = move |by: i32, ended: bool| {
         let step = at.get_untracked().saturating_add_signed(by as isize).min(last.get_untracked());
@@ -132,20 +136,20 @@ fn slider(ctx: Ctx, tuner: Current, property: Property, where_: &'static str) ->
                 type="range"
                 id=id
                 min="0"
-                max=reactive_attr(move || last.get().to_string())
+                max=move || last.get().to_string()
                 step="1"
-                aria-valuetext=reactive_attr(move || text.get())
+                aria-valuetext=move || text.get()
                 aria-describedby=help.clone()
-                prop:value=reactive_attr(move || at.get().to_string())
+                prop:value=move || at.get().to_string()
                 on:input=move |event| held.set(step_of(&event))
                 on:change=move |event| {
                     held.set(None);
                     step_of(&event).into_iter().for_each(turn);
                 }
             />
-            {dragged(
-                view! { <output class="knob__value" aria-hidden="true">{reactive_view(move || text.get())}</output> },
-                Box::new(drag),
+            {drag_number(
+                view! { <output class="knob__value" aria-hidden="true">{move || text.get()}</output> },
+                drag,
             )}
             <span class="unseen" id=help>{property.help()}</span>
         </div>
@@ -153,19 +157,19 @@ fn slider(ctx: Ctx, tuner: Current, property: Property, where_: &'static str) ->
 }
 
 /// Returns the button that restores the link's settings in the topology.
-fn reset(ctx: Ctx, tuner: Current) -> AnyView {
+fn reset(player: PlayerHandle, tuner: Current) -> impl IntoView {
     let back = move || tuner.with(|tuner| tuner.as_ref().and_then(|tuner| tuner.reset()));
     let none = Memo::new(move |_| back().is_none());
     view! {
         <button
             type="button"
             class="btn tuner__reset"
-            aria-disabled=reactive_attr(move || none.get().to_string())
-            on:click=on_click(move |_| {
+            aria-disabled=move || none.get().to_string()
+            on:click=move |_| {
                 if let Some(input) = untrack(back) {
-                    ctx.act(input);
+                    player.apply_input(input);
                 }
-            })
+            }
         >
             "Reset"
         </button>

@@ -3,40 +3,39 @@
 
 use leptos::prelude::*;
 
-use crate::app::erased::{on_click, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
 /// Enters the mode or leaves it. If the address or a reload began it, the screen is filled first.
-pub(crate) fn toggle(ctx: Ctx) {
-    if !fill(ctx) {
-        present(ctx, !ctx.presenting.get_untracked());
+pub(crate) fn toggle(player: PlayerHandle) {
+    if !request_fullscreen(player) {
+        set_presenting(player, !player.presenting.get_untracked());
     }
 }
 
 /// Begins or ends the mode. A reload keeps it.
-pub(crate) fn present(ctx: Ctx, on: bool) {
-    ctx.presenting.set(on);
+pub(crate) fn set_presenting(player: PlayerHandle, on: bool) {
+    player.presenting.set(on);
     if on {
         // The inspector opens with its key.
-        ctx.select(None);
+        player.select(None);
     }
-    ctx.filled.set(false);
+    player.asked_for_fullscreen.set(false);
     if let Ok(history) = window().history() {
         let _ = history.replace_state(&on.into(), "");
     }
-    if !fill(ctx) && document().fullscreen_element().is_some() {
+    if !request_fullscreen(player) && document().fullscreen_element().is_some() {
         document().exit_fullscreen();
     }
 }
 
 /// Fills the screen, once in each talk; returns false if that was done before. It needs a key or a click: an
 /// address can only ask for the mode.
-pub(crate) fn fill(ctx: Ctx) -> bool {
-    if !ctx.presenting.get_untracked() || ctx.filled.get_untracked() {
+pub(crate) fn request_fullscreen(player: PlayerHandle) -> bool {
+    if !player.presenting.get_untracked() || player.asked_for_fullscreen.get_untracked() {
         return false;
     }
-    ctx.filled.set(true);
+    player.asked_for_fullscreen.set(true);
     if let Some(root) = document().document_element() {
         let _ = root.request_fullscreen();
     }
@@ -45,46 +44,46 @@ pub(crate) fn fill(ctx: Ctx) -> bool {
 
 /// The button that leaves the mode, while it is on.
 #[component]
-pub(crate) fn Leave() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+pub(crate) fn LeaveButton() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
     for name in ["click", "fullscreenchange"] {
         let listener = window_event_listener_untyped(name, move |event| {
             if event.type_() == "click" {
-                fill(ctx);
+                request_fullscreen(player);
             } else if document().fullscreen_element().is_none() {
                 // The browser's own key leaves only the full screen.
-                present(ctx, false);
+                set_presenting(player, false);
             }
         });
         on_cleanup(move || listener.remove());
     }
-    reactive_view(move || {
-        ctx.presenting.get().then(|| {
+    move || {
+        player.presenting.get().then(|| {
             view! {
                 <button
                     type="button"
                     class="btn ghost present__leave"
                     aria-label="Stop presenting"
                     title="Stop presenting (P)"
-                    on:click=on_click(move |_| present(ctx, false))
+                    on:click=move |_| set_presenting(player, false)
                 >
                     {Icon::Close.view()}
                 </button>
             }
         })
-    })
+    }
 }
 
 /// The button that enters the mode.
 #[component]
-pub(crate) fn Present() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+pub(crate) fn PresentButton() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
     view! {
         <button
             type="button"
             class="btn ghost present__enter"
             title="Fill the screen, for a talk (P)"
-            on:click=on_click(move |_| toggle(ctx))
+            on:click=move |_| toggle(player)
         >
             "Present"
         </button>

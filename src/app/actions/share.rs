@@ -4,47 +4,46 @@ use gloo_timers::callback::Timeout;
 use leptos::html::Input;
 use leptos::prelude::*;
 
-use crate::app::erased::{effect, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
-use crate::app::widgets::dialog::{Dialog, check};
+use crate::app::state::handle::PlayerHandle;
+use crate::app::widgets::dialog::{Dialog, checkbox};
 
 /// The length in characters up to which a link survives every mail program and chat.
 const COMFORTABLE: usize = 2_000;
 /// The time for which the result of copying is shown, in milliseconds.
-const TOLD_MS: u32 = 6_000;
+const RESULT_SHOWN_MS: u32 = 6_000;
 
 /// The share dialog.
 #[component]
-pub(crate) fn Share(
+pub(crate) fn ShareDialog(
     /// True if it is shown.
     open: RwSignal<bool>,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     let field = NodeRef::<Input>::new();
     let link = RwSignal::new(String::new());
     let copied = RwSignal::new(None::<bool>);
     let whole = RwSignal::new(false);
-    effect(move |_| {
+    Effect::new(move |_| {
         if open.get() {
-            let all = if whole.get() { ctx.whole_link() } else { None };
+            let all = if whole.get() { player.talk_link() } else { None };
             let options = if all.is_some() { "?present=1" } else { "" };
-            link.set(address(options, &all.unwrap_or_else(|| ctx.link())));
+            link.set(address(options, &all.unwrap_or_else(|| player.share_link())));
             copied.set(None);
         }
     });
-    let can_be_whole = move || open.get() && ctx.whole_link().is_some();
+    let can_be_whole = move || open.get() && player.talk_link().is_some();
     let copy = move |_| {
         if let Some(field) = field.get() {
             field.select();
         }
-        let told = move |done| {
+        let on_done = move |done| {
             copied.set(Some(done));
-            Timeout::new(TOLD_MS, move || {
+            Timeout::new(RESULT_SHOWN_MS, move || {
                 let _ = copied.try_set(None);
             })
             .forget();
         };
-        crate::app::browser::clipboard::copy(link.get_untracked(), Box::new(told));
+        crate::app::browser::clipboard::copy(link.get_untracked(), on_done);
     };
     let length = move || link.get().chars().count();
     view! {
@@ -53,10 +52,10 @@ pub(crate) fn Share(
                 "Anyone who opens this link sees exactly this moment, and can step back to see how it came about. "
                 "The link contains all of it. Nothing is stored on a server."
             </p>
-            {reactive_view(move || {
+            {move || {
                 let label = "From the beginning, with everything that follows (for a talk)";
-                can_be_whole().then(|| check(whole, label))
-            })}
+                can_be_whole().then(|| checkbox(whole, label))
+            }}
             <div class="share__row">
                 <input
                     type="text"
@@ -64,24 +63,24 @@ pub(crate) fn Share(
                     node_ref=field
                     aria-label="The link"
                     data-testid="share-link"
-                    prop:value=reactive_attr(move || link.get())
+                    prop:value=move || link.get()
                 />
                 <button type="button" class="btn pri" on:click=copy>"Copy"</button>
             </div>
             <p class="quiet" role="status">
-                {reactive_view(move || match copied.get() {
+                {move || match copied.get() {
                     Some(true) => "Copied. ",
                     Some(false) => "The browser did not allow copying. The link is selected: copy it yourself. ",
                     None => "",
-                })}
-                {reactive_view(move || {
+                }}
+                {move || {
                     let length = length();
                     if length > COMFORTABLE {
                         format!("{length} characters. Some programs cut off links of more than {COMFORTABLE}.")
                     } else {
                         format!("{length} characters: short enough for any program.")
                     }
-                })}
+                }}
             </p>
         </Dialog>
     }

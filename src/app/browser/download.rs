@@ -10,25 +10,27 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::view::query::files::portions;
 
-/// A callback that gets the number of copied bytes, and returns false to cancel.
-pub(crate) type Told = Box<dyn FnMut(u64) -> bool>;
-
-/// Makes the browser save a file with these pieces, unless `told` cancels it.
-pub(crate) async fn save(name: String, pieces: Vec<Bytes>, mut told: Told) {
+/// Makes the browser save a file with these pieces. `on_progress` gets the number of copied bytes, and
+/// returns false to cancel.
+pub(crate) async fn save(
+    name: String,
+    pieces: Vec<Bytes>,
+    mut on_progress: impl FnMut(u64) -> bool,
+) {
     let portions = portions(&pieces);
     let (parts, mut done) = (js_sys::Array::new(), 0);
     for portion in portions {
         let Some(part) = blob(portion) else { return };
         parts.push(&part);
         done += portion.iter().map(|piece| piece.len() as u64).sum::<u64>();
-        if !told(done) {
+        if !on_progress(done) {
             return;
         }
         breathe().await;
     }
     // This only joins portions that the browser has already: nothing is copied again.
     if let Ok(whole) = web_sys::Blob::new_with_blob_sequence(&parts) {
-        offer(&name, &whole);
+        click_download_link(&name, &whole);
     }
 }
 
@@ -45,7 +47,7 @@ async fn breathe() {
     let _ = JsFuture::from(turn).await;
 }
 
-fn offer(name: &str, file: &web_sys::Blob) {
+fn click_download_link(name: &str, file: &web_sys::Blob) {
     let url = web_sys::Url::create_object_url_with_blob(file);
     let link = document().create_element("a").ok();
     let link = link.and_then(|link| link.dyn_into::<web_sys::HtmlAnchorElement>().ok());

@@ -6,7 +6,7 @@ use leptos::prelude::window;
 
 /// The options of this page view.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Options {
+pub(crate) struct UrlOptions {
     /// True if only stage, caption and transport are shown, for a frame in another page.
     pub(crate) embed: bool,
     /// True if it opens in the mode for talks.
@@ -27,7 +27,7 @@ pub(crate) struct Options {
     pub(crate) resume: bool,
 }
 
-impl Options {
+impl UrlOptions {
     /// Returns whether the address leads to the start page.
     pub(crate) const fn is_start(&self) -> bool {
         let names_something =

@@ -9,21 +9,20 @@ use leptos::tachys::dom::event_target_value;
 use crate::client::behaviour::KnobKind;
 use crate::view::model::{KnobPanel, KnobRow};
 
-use crate::app::erased::{Memo, reactive_view, view};
-use crate::app::state::handle::Ctx;
-use crate::app::widgets::drag_number::dragged;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::widgets::drag_number::drag_number;
 
 /// The settings of the selected application; nothing if it has none.
 #[component]
-pub(crate) fn Knobs() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+pub(crate) fn AppSettings() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
     let panel = Memo::new(move |_| {
-        let frame = ctx.frame.read();
-        frame.inspection.as_ref().and_then(|inspection| inspection.knobs.clone())
+        let model = player.model.read();
+        model.inspection.as_ref().and_then(|inspection| inspection.knobs.clone())
     });
     let shape = Memo::new(move |_| panel.with(|panel| panel.as_ref().map(shape)));
     view! {
-        {reactive_view(move || {
+        {move || {
             shape
                 .get()
                 .map(|(client, kind, names)| {
@@ -46,7 +45,7 @@ pub(crate) fn Knobs() -> impl IntoView {
                         </section>
                     }
                 })
-        })}
+        }}
     }
 }
 
@@ -58,12 +57,12 @@ fn shape(panel: &KnobPanel) -> (String, &'static str, Vec<&'static str>) {
 
 #[component]
 fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
-    let Some(first) = row.get_untracked() else { return ().into_any() };
-    let ctx = expect_context::<Ctx>();
+    let first = row.get_untracked()?;
+    let player = expect_context::<PlayerHandle>();
     let knob = first.knob;
     let id = format!("knob-{}", knob.name);
     let value = move || row.get().map(|row| row.value).unwrap_or_default();
-    let turn = move |to: String| turn(ctx, &client, row, &to);
+    let turn = move |to: String| turn(player, &client, row, &to);
     let help = format!("{id}-help");
     let control = match knob.kind {
         KnobKind::Switch => {
@@ -80,7 +79,7 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
                         turn(to.to_owned());
                     }
                 />
-            }
+            }.into_any()
         }
         KnobKind::Choice(words) => view! {
             <select
@@ -96,8 +95,8 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
                     .map(|word| view! { <option value=*word selected=*word == first.value>{*word}</option> })
                     .collect_view()}
             </select>
-        },
-        KnobKind::Text | KnobKind::List => field(id.clone(), None, help.clone(), value, turn),
+        }.into_any(),
+        KnobKind::Text | KnobKind::List => field(id.clone(), None, help.clone(), value, turn).into_any(),
         KnobKind::Duration(steps) | KnobKind::Chance(steps) | KnobKind::Number(steps) => {
             let at = move || row.get().map(|row| row.step().to_string()).unwrap_or_default();
             let slide = {
@@ -137,20 +136,20 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
                     prop:value=at
                     on:change=slide
                 />
-                {dragged(
+                {drag_number(
                     field(format!("{id}-value"), Some(format!("{}, exact value", knob.label)), String::new(), shown, turn),
-                    Box::new(drag),
+                    drag,
                 )}
-            }
+            }.into_any()
         }
     };
-    view! {
+    Some(view! {
         <div class="knob" class:knob--slides=!knob.kind.steps().is_empty() title=knob.help>
             <label for=id>{knob.label}</label>
             {control}
             <span class="unseen" id=help>{knob.help}</span>
         </div>
-    }
+    })
 }
 
 /// Returns a text field for a value.
@@ -160,7 +159,7 @@ fn field(
     help: String,
     value: impl Fn() -> String + Send + Sync + 'static,
     turn: impl Fn(String) -> Option<String> + Send + Sync + 'static,
-) -> AnyView {
+) -> impl IntoView {
     view! {
         <input
             type="text"
@@ -183,10 +182,15 @@ fn field(
 }
 
 /// Changes a setting. If the value is refused, the old one is returned, and the page shows the reason.
-fn turn(ctx: Ctx, client: &str, row: Memo<Option<KnobRow>>, to: &str) -> Option<String> {
+fn turn(
+    player: PlayerHandle,
+    client: &str,
+    row: Memo<Option<KnobRow>>,
+    to: &str,
+) -> Option<String> {
     let before = row.get_untracked()?;
     if before.value != to {
-        ctx.act(before.turn(client, to));
+        player.apply_input(before.turn(client, to));
     }
     let now = row.get_untracked()?.value;
     (now == before.value).then_some(now)

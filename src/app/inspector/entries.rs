@@ -7,12 +7,11 @@ use crate::view::base::format::px;
 use crate::view::model::{CellKind, Holding, HoldingCell, ShownAs};
 use crate::view::{Entity, PlayerCommand};
 
-use crate::app::actions::buttons::offers;
-use crate::app::erased::{on_click, view};
-use crate::app::state::handle::Ctx;
+use crate::app::actions::buttons::action_buttons;
+use crate::app::state::handle::PlayerHandle;
 
 /// Returns the switch between a bucket or store and its plain stream.
-pub(crate) fn switch_of(ctx: Ctx, stream: Entity, shown: ShownAs) -> impl IntoView {
+pub(crate) fn view_switch(player: PlayerHandle, stream: Entity, shown: ShownAs) -> impl IntoView {
     let words = shown.words.into_iter().enumerate();
     view! {
         <div class="shown-as" role="group" aria-label="Shown as" data-testid="shown-as">
@@ -22,11 +21,11 @@ pub(crate) fn switch_of(ctx: Ctx, stream: Entity, shown: ShownAs) -> impl IntoVi
                     let stream = stream.clone();
                     let press = move |_| {
                         if !on {
-                            ctx.send(PlayerCommand::SwitchView(stream.clone()));
+                            player.dispatch(PlayerCommand::SwitchView(stream.clone()));
                         }
                     };
                     view! {
-                        <button type="button" class:on=on aria-pressed=on.to_string() on:click=on_click(press)>
+                        <button type="button" class:on=on aria-pressed=on.to_string() on:click=press>
                             {word}
                         </button>
                     }
@@ -37,22 +36,22 @@ pub(crate) fn switch_of(ctx: Ctx, stream: Entity, shown: ShownAs) -> impl IntoVi
 }
 
 /// Returns the list.
-pub(crate) fn holdings(
-    ctx: Ctx,
+pub(crate) fn entries(
+    player: PlayerHandle,
     objects: bool,
     rows: Vec<Holding>,
     more: usize,
     empty: &'static str,
-) -> AnyView {
+) -> impl IntoView {
     let none = rows.is_empty();
     view! {
         <section class="holdings" class:objects=objects data-testid="holdings">
             {none.then(|| view! { <p class="quiet">{empty}</p> })}
-            <ul hidden=none>{rows.into_iter().map(|row| holding(ctx, row)).collect_view()}</ul>
+            <ul hidden=none>{rows.into_iter().map(|row| entry(player, row)).collect_view()}</ul>
             {(more > 0)
                 .then(|| {
                     view! {
-                        <button type="button" class="btn log__more" on:click=on_click(move |_| ctx.send(PlayerCommand::MoreRows))>
+                        <button type="button" class="btn log__more" on:click=move |_| player.dispatch(PlayerCommand::MoreRows)>
                             {format!("Show more ({more} left)")}
                         </button>
                     }
@@ -61,7 +60,7 @@ pub(crate) fn holdings(
     }
 }
 
-fn holding(ctx: Ctx, row: Holding) -> AnyView {
+fn entry(player: PlayerHandle, row: Holding) -> impl IntoView {
     let left_out = row.left_out;
     // A key or object is known by its newest message.
     let newest = row.cells.last().filter(|cell| cell.kind != CellKind::Orphan);
@@ -84,13 +83,13 @@ fn holding(ctx: Ctx, row: Holding) -> AnyView {
             <h3>{row.name} {state}</h3>
             {row.age.map(|age| view! { <span class="holding__age">{age}</span> })}
             <div class="strip__cells">
-                {row.cells.into_iter().map(|one| cell(ctx, one)).collect_view()}
+                {row.cells.into_iter().map(|one| cell(player, one)).collect_view()}
                 {(left_out > 0).then(|| view! { <span class="quiet">{format!("+{left_out} more")}</span> })}
             </div>
             {row.value.map(|value| view! { <p class="holding__value">{value}</p> })}
             {left}
-            {newest.map(|entity| offers(ctx, &entity))}
-            {row.copies.into_iter().map(|(name, has)| copy(name, has)).collect_view()}
+            {newest.map(|entity| action_buttons(player, &entity))}
+            {row.copies.into_iter().map(|(name, has)| replica_row(name, has)).collect_view()}
             <dl>
                 {row
                     .facts
@@ -102,7 +101,7 @@ fn holding(ctx: Ctx, row: Holding) -> AnyView {
     }
 }
 
-fn cell(ctx: Ctx, cell: HoldingCell) -> AnyView {
+fn cell(player: PlayerHandle, cell: HoldingCell) -> impl IntoView {
     let class = match cell.kind {
         CellKind::Live | CellKind::Kept | CellKind::Damaged => "strip__cell hold live",
         CellKind::Old => "strip__cell hold",
@@ -117,7 +116,7 @@ fn cell(ctx: Ctx, cell: HoldingCell) -> AnyView {
             class=class
             title=a11y.clone()
             aria-label=a11y
-            on:click=on_click(move |_| ctx.select(Some(entity.clone())))
+            on:click=move |_| player.select(Some(entity.clone()))
         >
             {text}
         </button>
@@ -125,7 +124,7 @@ fn cell(ctx: Ctx, cell: HoldingCell) -> AnyView {
 }
 
 /// Returns the number of the messages above that a server has.
-fn copy(name: String, has: Vec<bool>) -> AnyView {
+fn replica_row(name: String, has: Vec<bool>) -> impl IntoView {
     let (all, there) = (has.len(), has.iter().filter(|has| **has).count());
     view! {
         <p class="holding__copy">

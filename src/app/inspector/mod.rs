@@ -12,23 +12,22 @@ use leptos::prelude::*;
 use crate::view::Entity;
 use crate::view::model::{Action, Badge, Inspection, Stat};
 
-use super::actions::buttons::offers;
-use super::actions::fault_levels::dials;
+use super::actions::buttons::action_buttons;
+use super::actions::fault_levels::fault_levels;
 use super::actions::files::Files;
-use super::actions::link_sliders::Tuner;
-use super::erased::{Memo, effect, on_click, reactive_view, view};
+use super::actions::link_sliders::LinkSliders;
 use super::panels::code::CodeSection;
-use super::state::handle::Ctx;
+use super::state::handle::PlayerHandle;
 use super::widgets::icon::Icon;
-use app_settings::Knobs;
-use entries::switch_of;
+use app_settings::AppSettings;
+use entries::view_switch;
 use sections::draw;
 
 /// The inspector panel.
 #[component]
 pub(crate) fn Inspector() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let inspection = Memo::new(move |_| ctx.frame.read().inspection.clone());
+    let player = expect_context::<PlayerHandle>();
+    let inspection = Memo::new(move |_| player.model.read().inspection.clone());
     // The name of the tab, so that it stays when another thing of the same kind is selected.
     let tab = RwSignal::new(String::new());
     let current = move |inspection: &Inspection| {
@@ -46,7 +45,7 @@ pub(crate) fn Inspector() -> impl IntoView {
     let nothing = Memo::new(move |_| inspection.with(Option::is_none));
     // Another thing is shown from its beginning.
     let entity = part(inspection, |of| of.entity.clone());
-    effect(move |_| {
+    Effect::new(move |_| {
         entity.with(|_| ());
         if let Ok(Some(side)) = document().query_selector(".side:has(> .insp__head)") {
             side.set_scroll_top(0);
@@ -61,7 +60,7 @@ pub(crate) fn Inspector() -> impl IntoView {
     let switch = part(inspection, |of| Some((of.entity.clone(), of.shown_as?)));
     let stats = part(inspection, |of| of.stats.clone());
     let actions = part(inspection, |of| of.actions.clone());
-    let more = Memo::new(move |_| ctx.frame.read().faults.more.clone());
+    let more = Memo::new(move |_| player.model.read().faults.more.clone());
     let any = Memo::new(move |_| !nothing.get() && !more.with(Vec::is_empty));
     let names =
         part(inspection, |of| of.tabs.iter().map(|tab| tab.name).collect::<Vec<&'static str>>());
@@ -71,52 +70,52 @@ pub(crate) fn Inspector() -> impl IntoView {
     });
     let named = part(inspection, |of| (of.entity.clone(), of.title.clone()));
     // They are drawn anew when one of them says something else, not when a number changes.
-    let offering = Memo::new(move |_| {
-        ctx.console.track();
+    let labelled_actions = Memo::new(move |_| {
+        player.console_version.track();
         let (entity, mut shown) = named.get()?;
-        ctx.offers(&entity).iter().for_each(|(label, _)| shown.push_str(label));
+        player.menu_actions(&entity).iter().for_each(|(label, _)| shown.push_str(label));
         Some((entity, shown))
     });
     view! {
-        {reactive_view(move || nothing.get().then(|| empty(ctx)))}
-        {reactive_view(move || head.get().map(head_of))}
-        {reactive_view(move || switch.get().flatten().map(|(stream, shown)| switch_of(ctx, stream, shown)))}
-        {reactive_view(move || stats.get().map(stats_of))}
-        {reactive_view(move || actions.get().map(|actions| actions_of(ctx, actions)))}
-        {reactive_view(move || offering.get().map(|(entity, _)| offers(ctx, &entity)))}
-        {reactive_view(move || any.get().then(|| more_of(ctx, more)))}
-        <Knobs/>
-        <Tuner/>
+        {move || nothing.get().then(|| empty(player))}
+        {move || head.get().map(header)}
+        {move || switch.get().flatten().map(|(stream, shown)| view_switch(player, stream, shown))}
+        {move || stats.get().map(stat_list)}
+        {move || actions.get().map(|actions| action_group(player, actions))}
+        {move || labelled_actions.get().map(|(entity, _)| action_buttons(player, &entity))}
+        {move || any.get().then(|| more_faults(player, more))}
+        <AppSettings/>
+        <LinkSliders/>
         <Files/>
         <CodeSection/>
-        {reactive_view(move || {
+        {move || {
             names
                 .get()
                 .map(|names| {
                     let chosen = chosen.get();
-                    tabs_of(tab, names, chosen)
+                    tab_list(tab, names, chosen)
                 })
-        })}
-        {reactive_view(move || {
+        }}
+        {move || {
             sections
                 .get()
                 .map(|sections| {
                     view! {
                         <div class="insp__body" role="tabpanel" tabindex="0">
-                            {sections.into_iter().map(|section| draw(ctx, section)).collect_view()}
+                            {sections.into_iter().map(|section| draw(player, section)).collect_view()}
                         </div>
                     }
                 })
-        })}
+        }}
     }
 }
 
-fn empty(ctx: Ctx) -> impl IntoView {
+fn empty(player: PlayerHandle) -> impl IntoView {
     view! {
         <div class="sec empty">
             <h2>"Nothing selected"</h2>
             <p class="quiet">"Click a server, stream, app, link or message. Or press Tab, move with the arrow keys, and press Enter."</p>
-            {offers(ctx, &Entity::Cluster(0))}
+            {action_buttons(player, &Entity::Cluster(0))}
         </div>
     }
 }
@@ -130,7 +129,7 @@ struct Head {
     badges: Vec<Badge>,
 }
 
-fn head_of(head: Head) -> impl IntoView {
+fn header(head: Head) -> impl IntoView {
     view! {
         <div class="insp__head" data-testid="inspector">
             <h2>
@@ -149,7 +148,7 @@ fn head_of(head: Head) -> impl IntoView {
     }
 }
 
-fn stats_of(stats: Vec<Stat>) -> impl IntoView {
+fn stat_list(stats: Vec<Stat>) -> impl IntoView {
     view! {
         <dl class="stats">
             {stats
@@ -169,45 +168,44 @@ fn stats_of(stats: Vec<Stat>) -> impl IntoView {
     }
 }
 
-fn actions_of(ctx: Ctx, actions: Vec<Action>) -> impl IntoView {
+fn action_group(player: PlayerHandle, actions: Vec<Action>) -> impl IntoView {
     view! {
         <div class="insp__actions" role="group" aria-label="Actions">
-            {buttons(ctx, actions)}
+            {buttons(player, actions)}
         </div>
     }
 }
 
 /// Returns the less usual actions.
-fn more_of(ctx: Ctx, actions: Memo<Vec<Action>>) -> impl IntoView {
+fn more_faults(player: PlayerHandle, actions: Memo<Vec<Action>>) -> impl IntoView {
     view! {
         <details class="insp__more">
             <summary>"More faults"</summary>
             <div class="insp__faults" role="group" aria-label="More faults">
-                {reactive_view(move || buttons(ctx, actions.get()))}
+                {move || buttons(player, actions.get())}
             </div>
-            {dials(ctx, None)}
+            {fault_levels(player, None)}
         </details>
     }
 }
 
-fn buttons(ctx: Ctx, actions: Vec<Action>) -> AnyView {
+fn buttons(player: PlayerHandle, actions: Vec<Action>) -> impl IntoView {
     actions
         .into_iter()
         .map(|action| {
             let icon = Icon::of_action(action.kind);
             let input = action.input;
             view! {
-                <button type="button" class="btn" class:danger=action.fault on:click=on_click(move |_| ctx.act(input.clone()))>
+                <button type="button" class="btn" class:danger=action.fault on:click=move |_| player.apply_input(input.clone())>
                     {icon.view()}
                     <span>{action.label}</span>
                 </button>
             }
         })
         .collect_view()
-        .into_any()
 }
 
-fn tabs_of(tab: RwSignal<String>, names: Vec<&'static str>, chosen: usize) -> impl IntoView {
+fn tab_list(tab: RwSignal<String>, names: Vec<&'static str>, chosen: usize) -> impl IntoView {
     view! {
         <div class="tabs" role="tablist" aria-label="Inspector">
             {names
@@ -222,7 +220,7 @@ fn tabs_of(tab: RwSignal<String>, names: Vec<&'static str>, chosen: usize) -> im
                             class:on=on
                             aria-selected=on.to_string()
                             tabindex=if on { "0" } else { "-1" }
-                            on:click=on_click(move |_| tab.set(name.to_owned()))
+                            on:click=move |_| tab.set(name.to_owned())
                             on:keydown=move |event| move_tab(&event)
                         >
                             {name}

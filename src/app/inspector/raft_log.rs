@@ -5,20 +5,19 @@ use leptos::prelude::*;
 use crate::view::PlayerCommand;
 use crate::view::model::{LogMark, LogRow};
 
-use crate::app::erased::view;
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// The marks in the key, in the order in which an entry gets them.
 const MARKS: [LogMark; 3] = [LogMark::Written, LogMark::Committed, LogMark::Applied];
 
 /// Returns the table.
 pub(crate) fn raft_log(
-    ctx: Ctx,
+    player: PlayerHandle,
     members: Vec<String>,
     rows: Vec<LogRow>,
     more: u64,
     compacted: u64,
-) -> AnyView {
+) -> impl IntoView {
     let heads =
         members.iter().map(|name| view! { <th scope="col" class="log__at">{name.clone()}</th> });
     let heads = heads.collect_view();
@@ -43,7 +42,7 @@ pub(crate) fn raft_log(
             {(more > 0)
                 .then(|| {
                     view! {
-                        <button type="button" class="btn log__more" on:click=move |_| ctx.send(PlayerCommand::MoreRows)>
+                        <button type="button" class="btn log__more" on:click=move |_| player.dispatch(PlayerCommand::MoreRows)>
                             {format!("Show more ({more} older)")}
                         </button>
                     }
@@ -54,7 +53,7 @@ pub(crate) fn raft_log(
     }
 }
 
-fn entry(row: LogRow, members: &[String]) -> impl IntoView {
+fn entry(row: LogRow, members: &[String]) -> impl IntoView + use<> {
     let marks = row.marks.into_iter().zip(members).map(|(mark, name)| {
         view! {
             <td class="log__at" title=format!("{name}: {}", mark.text())>

@@ -5,38 +5,39 @@ use leptos::prelude::*;
 use crate::view::model::{Fact, Reason, Row, Section, StripCell, StripState};
 use crate::view::{Entity, Token};
 
-use super::entries::holdings;
+use super::entries::entries;
 use super::raft_log::raft_log;
-use crate::app::actions::command_link::runnable;
-use crate::app::erased::{on_click, view};
-use crate::app::state::handle::Ctx;
+use crate::app::actions::command_link::with_command_links;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
 /// The length in characters from which a text in a table may wrap.
 const LONG: usize = 14;
 
 /// Draws a section.
-pub(crate) fn draw(ctx: Ctx, section: Section) -> AnyView {
+pub(crate) fn draw(player: PlayerHandle, section: Section) -> AnyView {
     match section {
-        Section::Facts { title, facts } => draw_facts(ctx, title, facts),
+        Section::Facts { title, facts } => draw_facts(player, title, facts).into_any(),
         Section::Table { title, columns, rows, truncated, empty } => {
             let remark = if rows.is_empty() { Some(empty.to_owned()) } else { truncated };
-            draw_table(ctx, title, remark, columns, rows)
+            draw_table(player, title, remark, columns, rows).into_any()
         }
         Section::Holdings { objects, rows, more, empty } => {
-            holdings(ctx, objects, rows, more, empty)
+            entries(player, objects, rows, more, empty).into_any()
         }
         Section::Log { members, rows, more, compacted } => {
-            raft_log(ctx, members, rows, more, compacted)
+            raft_log(player, members, rows, more, compacted).into_any()
         }
-        Section::Strip { cells, note } => draw_strip(ctx, cells, note),
-        Section::Code { title, text, .. } => draw_code(title, text),
-        Section::Why(reasons) => draw_why(ctx, reasons),
-        Section::Note(text) => view! { <p class="quiet note">{runnable(ctx, &text)}</p> },
+        Section::Strip { cells, note } => draw_strip(player, cells, note).into_any(),
+        Section::Code { title, text, .. } => draw_code(title, text).into_any(),
+        Section::Why(reasons) => draw_why(player, reasons).into_any(),
+        Section::Note(text) => {
+            view! { <p class="quiet note">{with_command_links(player, &text)}</p> }.into_any()
+        }
     }
 }
 
-fn draw_facts(ctx: Ctx, heading: Option<String>, facts: Vec<Fact>) -> AnyView {
+fn draw_facts(player: PlayerHandle, heading: Option<String>, facts: Vec<Fact>) -> impl IntoView {
     view! {
         <section class="facts">
             {title(heading)}
@@ -50,7 +51,7 @@ fn draw_facts(ctx: Ctx, heading: Option<String>, facts: Vec<Fact>) -> AnyView {
                                 <dt>{name}</dt>
                                 <dd>
                                     {was.map(|was| view! { <s class="was">{was}</s> " → " })}
-                                    {value(ctx, text, entity)}
+                                    {value(player, text, entity)}
                                 </dd>
                             </div>
                         }
@@ -62,12 +63,12 @@ fn draw_facts(ctx: Ctx, heading: Option<String>, facts: Vec<Fact>) -> AnyView {
 }
 
 fn draw_table(
-    ctx: Ctx,
+    player: PlayerHandle,
     heading: Option<String>,
     remark: Option<String>,
     columns: Vec<&'static str>,
     rows: Vec<Row>,
-) -> AnyView {
+) -> impl IntoView {
     let none = rows.is_empty();
     view! {
         <section class="table">
@@ -93,9 +94,9 @@ fn draw_table(
                                             let hint = cell.clone();
                                             let long = cell.len() > LONG;
                                             if n == 0 {
-                                                view! { <td class:long=long style:color=tone.clone() title=hint>{value(ctx, cell, entity.clone())}</td> }
+                                                view! { <td class:long=long style:color=tone.clone() title=hint>{value(player, cell, entity.clone())}</td> }.into_any()
                                             } else {
-                                                view! { <td class:long=long title=hint><span class="cell-text">{cell}</span></td> }
+                                                view! { <td class:long=long title=hint><span class="cell-text">{cell}</span></td> }.into_any()
                                             }
                                         })
                                         .collect_view()}
@@ -109,7 +110,7 @@ fn draw_table(
     }
 }
 
-fn draw_strip(ctx: Ctx, cells: Vec<StripCell>, note: String) -> AnyView {
+fn draw_strip(player: PlayerHandle, cells: Vec<StripCell>, note: String) -> impl IntoView {
     view! {
         <section class="strip">
             <div class="strip__cells">
@@ -130,7 +131,7 @@ fn draw_strip(ctx: Ctx, cells: Vec<StripCell>, note: String) -> AnyView {
                                 class=class
                                 title=name.clone()
                                 aria-label=name
-                                on:click=on_click(move |_| ctx.select(Some(cell.entity.clone())))
+                                on:click=move |_| player.select(Some(cell.entity.clone()))
                             >
                                 {cell.seq}
                             </button>
@@ -143,12 +144,12 @@ fn draw_strip(ctx: Ctx, cells: Vec<StripCell>, note: String) -> AnyView {
     }
 }
 
-fn draw_code(heading: Option<String>, text: String) -> AnyView {
+fn draw_code(heading: Option<String>, text: String) -> impl IntoView {
     let copied = text.clone();
     view! {
         <section class="code">
             {title(heading)}
-            <button type="button" class="btn ghost code__copy" on:click=on_click(move |_| copy(&copied))>
+            <button type="button" class="btn ghost code__copy" on:click=move |_| copy(&copied)>
                 {Icon::Copy.view()}
                 <span>"Copy"</span>
             </button>
@@ -158,7 +159,7 @@ fn draw_code(heading: Option<String>, text: String) -> AnyView {
 }
 
 /// Draws the causes of an event, back to the first one.
-fn draw_why(ctx: Ctx, reasons: Vec<Reason>) -> AnyView {
+fn draw_why(player: PlayerHandle, reasons: Vec<Reason>) -> impl IntoView {
     view! {
         <section class="why" data-testid="why">
             <h3 class="kick">"Why?"</h3>
@@ -171,7 +172,7 @@ fn draw_why(ctx: Ctx, reasons: Vec<Reason>) -> AnyView {
                         view! {
                             <li>
                                 <span class="why__at">{reason.at}</span>
-                                <button type="button" class="why__what" on:click=on_click(move |_| ctx.select(Some(entity.clone())))>
+                                <button type="button" class="why__what" on:click=move |_| player.select(Some(entity.clone()))>
                                     <i class="why__dot" style:background=tone></i>
                                     {reason.text}
                                 </button>
@@ -189,16 +190,16 @@ fn title(title: Option<String>) -> impl IntoView {
 }
 
 /// Draws a value, with a link if it stands for a thing.
-fn value(ctx: Ctx, text: String, entity: Option<Entity>) -> AnyView {
+fn value(player: PlayerHandle, text: String, entity: Option<Entity>) -> AnyView {
     match entity {
-        None => view! { <span>{text}</span> },
+        None => view! { <span>{text}</span> }.into_any(),
         Some(entity) => view! {
-            <button type="button" class="entity" on:click=on_click(move |_| ctx.select(Some(entity.clone())))>{text}</button>
-        },
+            <button type="button" class="entity" on:click=move |_| player.select(Some(entity.clone()))>{text}</button>
+        }.into_any(),
     }
 }
 
 /// Copies a text to the clipboard, if the page may.
 fn copy(text: &str) {
-    crate::app::browser::clipboard::copy(text.to_owned(), Box::new(|_| {}));
+    crate::app::browser::clipboard::copy(text.to_owned(), |_| {});
 }

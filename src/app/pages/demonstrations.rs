@@ -4,7 +4,6 @@ use leptos::prelude::*;
 
 use crate::lesson::index::Entry;
 
-use crate::app::erased::{reactive_view, view};
 use crate::app::state::catalog;
 
 /// The demonstrations as cards with links.
@@ -14,12 +13,12 @@ pub(crate) fn Demonstrations() -> impl IntoView {
     leptos::task::spawn_local(async move {
         let _ = list.try_set(Some(catalog::demonstrations().await));
     });
-    reactive_view(move || match list.get() {
-        None => view! { <p class="quiet" role="status">"Loading…"</p> },
-        Some(Err(why)) => view! { <p class="lessons__trouble" role="alert">{why}</p> },
+    move || match list.get() {
+        None => view! { <p class="quiet" role="status">"Loading…"</p> }.into_any(),
+        Some(Err(why)) => view! { <p class="lessons__trouble" role="alert">{why}</p> }.into_any(),
         Some(Ok(all)) => {
-            let card = |entry| catalog::linked(entry, "card", "&present=1", None);
-            view! { <ul class="cards">{all.into_iter().map(card).collect::<Vec<AnyView>>()}</ul> }
+            let card = |entry| catalog::link_card(entry, "card", "&present=1", None);
+            view! { <ul class="cards">{all.into_iter().map(card).collect_view()}</ul> }.into_any()
         }
-    })
+    }
 }

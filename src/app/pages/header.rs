@@ -3,10 +3,9 @@
 use leptos::prelude::*;
 
 use super::scene_menu::SceneMenu;
-use crate::app::actions::present::Present;
+use crate::app::actions::present::PresentButton;
 use crate::app::browser::theme::Theme;
-use crate::app::erased::{on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::state::panels::Panels;
 use crate::app::widgets::icon::Icon;
 use crate::view::PlayerCommand;
@@ -19,12 +18,12 @@ pub(crate) fn Header(
     /// The open panels.
     panels: Panels,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let title = ctx.scene().map_or("Custom clusters", |scene| scene.title);
-    let reduced = ctx.reduced_motion;
+    let player = expect_context::<PlayerHandle>();
+    let title = player.scene().map_or("Custom clusters", |scene| scene.title);
+    let reduced = player.reduced_motion;
     let toggle_motion = move |_| {
         reduced.update(|reduced| *reduced = !*reduced);
-        ctx.send(PlayerCommand::SetReducedMotion(reduced.get_untracked()));
+        player.dispatch(PlayerCommand::SetReducedMotion(reduced.get_untracked()));
     };
     view! {
         <header class="header">
@@ -42,20 +41,20 @@ pub(crate) fn Header(
             <button
                 type="button"
                 class="btn ghost less-motion"
-                aria-pressed=reactive_attr(move || reduced.get().to_string())
+                aria-pressed=move || reduced.get().to_string()
                 on:click=toggle_motion
             >
                 "Less motion"
             </button>
             <ThemeButton theme=theme/>
-            <Present/>
+            <PresentButton/>
             <button
                 type="button"
                 class="btn"
                 aria-haspopup="dialog"
                 aria-label="Keys ?"
                 title="Keys and simplifications"
-                on:click=on_click(move |_| panels.help.set(true))
+                on:click=move |_| panels.help.set(true)
             >
                 <span class="wide-word">"Keys"</span>
                 " ?"
@@ -79,7 +78,7 @@ fn dialog_button(
             aria-haspopup="dialog"
             aria-label=name
             title=hint
-            on:click=on_click(move |_| open.set(true))
+            on:click=move |_| open.set(true)
         >
             {icon.view()}
             <span class="wide-word">{name}</span>
@@ -118,11 +117,11 @@ pub(crate) fn ThemeButton(
         <button
             type="button"
             class="btn ghost theme"
-            aria-label=reactive_attr(move || format!("Theme: {}. Change it.", theme.get().name()))
+            aria-label=move || format!("Theme: {}. Change it.", theme.get().name())
             on:click=next_theme
         >
             {Icon::Theme.view()}
-            <span class="wide-word">{reactive_view(move || theme.get().name())}</span>
+            <span class="wide-word">{move || theme.get().name()}</span>
         </button>
     }
 }
@@ -140,8 +139,8 @@ fn panel_button(
             class=format!("btn {class}")
             aria-label=name
             title=name
-            aria-pressed=reactive_attr(move || open.get().to_string())
-            on:click=on_click(move |_| open.update(|open| *open = !*open))
+            aria-pressed=move || open.get().to_string()
+            on:click=move |_| open.update(|open| *open = !*open)
         >
             {icon.view()}
             <span class="wide-word">{name}</span>

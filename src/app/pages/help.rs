@@ -3,13 +3,12 @@
 use leptos::html::Div;
 use leptos::prelude::*;
 
-use crate::app::erased::{effect, view};
 use crate::app::state::keys::BINDINGS;
-use crate::app::widgets::dialog::{Dialog, check};
+use crate::app::widgets::dialog::{Dialog, checkbox};
 
 /// The help dialog.
 #[component]
-pub(crate) fn Help(
+pub(crate) fn HelpDialog(
     /// True if it is shown.
     open: RwSignal<bool>,
     /// True if single characters are shortcuts; none on a page without keys.
@@ -18,7 +17,7 @@ pub(crate) fn Help(
 ) -> impl IntoView {
     // The list is in the page's HTML: that is smaller than code which creates it.
     let place = NodeRef::<Div>::new();
-    effect(move |_| {
+    Effect::new(move |_| {
         if let Some((place, list)) = place.get().zip(document().get_element_by_id("simplified")) {
             let _ = place.append_child(&list);
             let _ = list.remove_attribute("hidden");
@@ -43,15 +42,15 @@ fn keys(characters: RwSignal<bool>) -> impl IntoView {
                     .map(|binding| {
                         view! {
                             <tr>
-                                <th scope="row"><kbd>{binding.written}</kbd></th>
-                                <td>{binding.does}</td>
+                                <th scope="row"><kbd>{binding.label}</kbd></th>
+                                <td>{binding.description}</td>
                             </tr>
                         }
                     })
                     .collect_view()}
             </tbody>
         </table>
-        {check(characters, "Single letters and signs are shortcuts")}
+        {checkbox(characters, "Single letters and signs are shortcuts")}
         <h2>"What is simplified"</h2>
     }
 }

@@ -4,19 +4,18 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use super::header::Header;
-use super::lesson::Nodes;
+use super::lesson::NodeRefs;
 use crate::app::browser::theme::Theme;
-use crate::app::erased::{Memo, effect, on_click, reactive_attr, view};
 use crate::app::inspector::Inspector;
 use crate::app::panels::caption::Caption;
 use crate::app::panels::console::Console;
 use crate::app::panels::diagram::Diagram;
-use crate::app::panels::playback_bar::Transport;
-use crate::app::panels::scene_info::Scene;
+use crate::app::panels::playback_bar::PlaybackBar;
+use crate::app::panels::scene_info::SceneInfo;
 use crate::app::stage::legend::Legend;
-use crate::app::stage::live_region::Live;
+use crate::app::stage::live_region::LiveRegion;
 use crate::app::stage::play_area::PlayArea;
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::state::panels::Panels;
 use crate::app::widgets::icon::Icon;
 
@@ -30,30 +29,31 @@ pub(crate) fn Sandbox(
     /// The open panels.
     panels: Panels,
     /// Its elements.
-    nodes: Nodes,
+    nodes: NodeRefs,
     /// True if the console's output is open.
     console: RwSignal<bool>,
     /// An error of the page itself.
-    trouble: RwSignal<Option<String>>,
+    error: RwSignal<Option<String>>,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     let sheet = move |open: RwSignal<bool>| {
         view! {
-            <button type="button" class="btn ghost side__close" aria-label="Close" on:click=on_click(move |_| open.set(false))>
+            <button type="button" class="btn ghost side__close" aria-label="Close" on:click=move |_| open.set(false)>
                 {Icon::Close.view()}
             </button>
         }
     };
     // The inspector begins with the first stream, if nothing was selected before.
-    let first =
-        ctx.frame.with_untracked(|frame| frame.stage.tapes.first().map(|tape| tape.entity.clone()));
+    let first = player
+        .model
+        .with_untracked(|model| model.stage.tapes.first().map(|tape| tape.entity.clone()));
     if !embed {
-        ctx.select(ctx.selection().or(first));
+        player.select(player.selection().or(first));
     }
     // On narrow screens the inspector is a sheet, which opens with a new selection.
-    let selection = Memo::new(move |_| ctx.frame.read().selection.clone());
-    effect(move |before: Option<()>| {
-        if selection.get().is_some() && before.is_some() && !ctx.presenting.get_untracked() {
+    let selection = Memo::new(move |_| player.model.read().selection.clone());
+    Effect::new(move |before: Option<()>| {
+        if selection.get().is_some() && before.is_some() && !player.presenting.get_untracked() {
             panels.right.set(true);
         }
     });
@@ -72,33 +72,33 @@ pub(crate) fn Sandbox(
         }
         let middle = document().document_element().map_or(0, |page| page.client_height() / 2);
         from_above.set(event.client_y() > middle);
-        if ctx.selection().is_some() && !ctx.presenting.get_untracked() {
+        if player.selection().is_some() && !player.presenting.get_untracked() {
             panels.right.set(true);
         }
     };
     view! {
         {(!embed).then(|| view! { <Header theme=theme panels=panels/> })}
         <main class="main">
-            {embed.then(|| view! { <h1 class="unseen">{scene_title(ctx)}</h1> })}
+            {embed.then(|| view! { <h1 class="unseen">{scene_title(player)}</h1> })}
             {(!embed)
                 .then(|| {
                     view! {
-                        <aside class="side left" class:open=reactive_attr(move || panels.left.get()) aria-label="Scene">
+                        <aside class="side left" class:open=move || panels.left.get() aria-label="Scene">
                             {sheet(panels.left)}
-                            <Scene/>
+                            <SceneInfo/>
                         </aside>
                     }
                 })}
             <div class="center" on:click=pressed>
-                <Live/>
-                <PlayArea stage=nodes.stage files=!embed trouble=trouble/>
+                <LiveRegion/>
+                <PlayArea stage=nodes.stage files=!embed error=error/>
                 <Legend embed=embed/>
                 <Caption/>
-                <Transport/>
+                <PlaybackBar/>
                 {(!embed)
                     .then(|| {
                         view! {
-                            <div class="diagram" class:open=reactive_attr(move || panels.diagram.get()) node_ref=nodes.diagram>
+                            <div class="diagram" class:open=move || panels.diagram.get() node_ref=nodes.diagram>
                                 <Diagram/>
                             </div>
                         }
@@ -109,8 +109,8 @@ pub(crate) fn Sandbox(
                     view! {
                         <aside
                             class="side right"
-                            class:open=reactive_attr(move || panels.right.get())
-                            class:above=reactive_attr(move || from_above.get())
+                            class:open=move || panels.right.get()
+                            class:above=move || from_above.get()
                             aria-label="Inspector"
                         >
                             {sheet(panels.right)}
@@ -124,6 +124,6 @@ pub(crate) fn Sandbox(
 }
 
 /// Returns the title of the scene.
-fn scene_title(ctx: Ctx) -> String {
-    ctx.scene().map_or("A shared world", |scene| scene.title).to_owned()
+fn scene_title(player: PlayerHandle) -> String {
+    player.scene().map_or("A shared world", |scene| scene.title).to_owned()
 }

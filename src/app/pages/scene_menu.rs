@@ -5,15 +5,14 @@ use leptos::tachys::dom::event_target_value;
 
 use crate::world::scenes;
 
-use crate::app::erased::view;
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// The menu of scenes. Another scene is another page, so the state of this one stays in the browser's
 /// history.
 #[component]
 pub(crate) fn SceneMenu() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let here = ctx.scene().map_or("", |scene| scene.name);
+    let player = expect_context::<PlayerHandle>();
+    let here = player.scene().map_or("", |scene| scene.name);
     view! {
         <select
             class="scenes"

@@ -6,53 +6,53 @@ use wasm_bindgen::JsCast;
 use crate::lesson::link::Link;
 use crate::view::PlayerCommand;
 
-use super::help::Help;
-use super::lesson::{LessonPage, Nodes, follow, turn_back};
+use super::help::HelpDialog;
+use super::lesson::{LessonPage, NodeRefs, go_to_next_lesson, go_to_previous_demo};
 use super::sandbox::Sandbox;
 use super::start::Start;
 use crate::app::actions::faults;
 use crate::app::actions::present;
-use crate::app::actions::share::Share;
+use crate::app::actions::share::ShareDialog;
 use crate::app::browser::focus;
 use crate::app::browser::theme::{Theme, prefers_reduced_motion};
-use crate::app::browser::url_options::{Options, is_framed};
-use crate::app::erased::{Memo, effect, reactive_view, view};
+use crate::app::browser::url_options::{UrlOptions, is_framed};
 use crate::app::state::autosave;
-use crate::app::state::catalog::{self, Lessons};
-use crate::app::state::handle::Ctx;
+use crate::app::state::catalog::{self, LessonsDialog};
+use crate::app::state::handle::PlayerHandle;
 use crate::app::state::keys::{KeyAction, Panel, action_of};
-use crate::app::state::overlays::Tools;
+use crate::app::state::overlays::Overlays;
 use crate::app::state::panels::Panels;
 use crate::app::state::viewport::is_narrow;
 
 /// The whole page.
 #[component]
 pub(crate) fn Shell() -> impl IntoView {
-    let options = Options::read();
+    let options = UrlOptions::read();
     let theme = Theme::initial(options.theme.as_deref());
     theme.show();
     let reduced = options.reduce_motion || prefers_reduced_motion();
-    match Ctx::new(&options, reduced) {
-        Ok(ctx) => {
+    match PlayerHandle::new(&options, reduced) {
+        Ok(player) => {
             let theme = RwSignal::new(theme);
             // A page in a frame always shows a scene, not the start page.
             if options.is_start() && !is_framed() {
-                view! { <Start ctx=ctx theme=theme/> }
+                view! { <Start player=player theme=theme/> }.into_any()
             } else {
-                view! { <Page ctx=ctx options=options theme=theme/> }
+                view! { <Page player=player options=options theme=theme/> }.into_any()
             }
         }
         Err(error) => view! {
             <p class="broken" role="alert">{format!("The scene cannot be shown: {error}.")}</p>
-        },
+        }
+        .into_any(),
     }
 }
 
 #[component]
-fn Page(ctx: Ctx, options: Options, theme: RwSignal<Theme>) -> impl IntoView {
-    provide_context(ctx);
-    let tools = Tools::new();
-    provide_context(tools);
+fn Page(player: PlayerHandle, options: UrlOptions, theme: RwSignal<Theme>) -> impl IntoView {
+    provide_context(player);
+    let overlays = Overlays::new();
+    provide_context(overlays);
     let (embed, author) = (options.embed, options.author);
     let closed = || RwSignal::new(false);
     let panels = Panels {
@@ -69,31 +69,32 @@ fn Page(ctx: Ctx, options: Options, theme: RwSignal<Theme>) -> impl IntoView {
     let place = link.as_ref().and_then(|link| link.lesson.clone());
     let lesson = place.map(|place| place.file).or(options.lesson);
     let loading = RwSignal::new(lesson.is_some());
-    let in_lesson = Memo::new(move |_| loading.get() || ctx.frame.read().lesson.is_some());
-    let trouble = RwSignal::new(None::<String>);
+    let in_lesson = Memo::new(move |_| loading.get() || player.model.read().lesson.is_some());
+    let error = RwSignal::new(None::<String>);
     if let Some(name) = lesson {
         let file = if name.ends_with(".md") { name } else { format!("{name}.md") };
         leptos::task::spawn_local(async move {
-            trouble.set(catalog::begin(ctx, &file, link).await.err());
+            error.set(catalog::begin(player, &file, link).await.err());
             loading.set(false);
         });
     }
     let characters = RwSignal::new(true);
-    let console_open = ctx.output;
-    let nodes = Nodes { stage: NodeRef::new(), diagram: NodeRef::new(), console: NodeRef::new() };
-    crate::app::state::viewport::watch(ctx, nodes.stage, nodes.diagram);
+    let console_open = player.console_open;
+    let nodes =
+        NodeRefs { stage: NodeRef::new(), diagram: NodeRef::new(), console: NodeRef::new() };
+    crate::app::state::viewport::watch(player, nodes.stage, nodes.diagram);
     focus::watch();
-    autosave::watch(ctx, panels, console_open);
+    autosave::watch(player, panels, console_open);
     // On a small screen, the effect of an action should be in view, and so should what was selected.
-    effect(move |_| {
-        let opened = tools.form.with(Option::is_some) || panels.right.get();
-        if opened && is_narrow() && !ctx.presenting.get_untracked() {
+    Effect::new(move |_| {
+        let opened = overlays.form.with(Option::is_some) || panels.right.get();
+        if opened && is_narrow() && !player.presenting.get_untracked() {
             panels.left.set(false);
         }
     });
     // A talk begins with the stage alone.
-    effect(move |before: Option<bool>| {
-        let presenting = ctx.presenting.get();
+    Effect::new(move |before: Option<bool>| {
+        let presenting = player.presenting.get();
         if presenting && before == Some(false) {
             [panels.left, panels.right, panels.diagram].iter().for_each(|panel| panel.set(false));
         }
@@ -120,20 +121,20 @@ fn Page(ctx: Ctx, options: Options, theme: RwSignal<Theme>) -> impl IntoView {
         match action {
             // At the end of a demonstration, a remote control leads to the next one.
             KeyAction::Command(PlayerCommand::NextPart)
-                if ctx.presenting.get_untracked() && follow() => {}
+                if player.presenting.get_untracked() && go_to_next_lesson() => {}
             KeyAction::Command(PlayerCommand::PreviousPart)
-                if ctx.presenting.get_untracked() && turn_back(ctx) => {}
+                if player.presenting.get_untracked() && go_to_previous_demo(player) => {}
             KeyAction::Command(command) => {
-                tools.menu.set(None);
-                ctx.send(command);
+                overlays.menu.set(None);
+                player.dispatch(command);
             }
             KeyAction::Help => panels.help.update(|open| *open = !*open),
             KeyAction::Console => {
                 // In a talk, it is hidden until then.
                 console_open.set(true);
-                ctx.prompt.set(Some(String::new()));
+                player.prompt.set(Some(String::new()));
             }
-            KeyAction::Present => present::toggle(ctx),
+            KeyAction::Present => present::toggle(player),
             KeyAction::Panel(panel) => {
                 let open = match panel {
                     Panel::Text => panels.left,
@@ -145,36 +146,38 @@ fn Page(ctx: Ctx, options: Options, theme: RwSignal<Theme>) -> impl IntoView {
             }
             KeyAction::Actions => focus_first_action(),
             KeyAction::Faults => faults::toggle(),
-            KeyAction::Escape if tools.cutting.get_untracked() => tools.cutting.set(false),
-            KeyAction::Escape if ctx.presenting.get_untracked() => present::present(ctx, false),
+            KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
+            KeyAction::Escape if player.presenting.get_untracked() => {
+                present::set_presenting(player, false)
+            }
             KeyAction::Escape => {
                 panels.left.set(false);
                 panels.right.set(false);
-                ctx.send(PlayerCommand::Select(None));
+                player.dispatch(PlayerCommand::Select(None));
             }
         }
-        present::fill(ctx);
+        present::request_fullscreen(player);
         event.prevent_default();
     };
     let handle = window_event_listener(leptos::ev::keydown, on_key);
     on_cleanup(move || handle.remove());
     view! {
-        <div class="page" class:embed=embed class:in-lesson=move || in_lesson.get() class:present=ctx.presenting>
+        <div class="page" class:embed=embed class:in-lesson=move || in_lesson.get() class:present=player.presenting>
             <a class="skip" href="#stage">"Skip to the play area"</a>
-            {reactive_view(move || {
+            {move || {
                 let console = console_open;
                 if in_lesson.get() {
-                    view! { <LessonPage embed author theme panels nodes console trouble/> }
+                    view! { <LessonPage embed author theme panels nodes console error/> }.into_any()
                 } else {
-                    view! { <Sandbox embed theme panels nodes console trouble/> }
+                    view! { <Sandbox embed theme panels nodes console error/> }.into_any()
                 }
-            })}
+            }}
             {(!embed)
                 .then(|| {
                     view! {
-                        <Help open=panels.help characters=characters/>
-                        <Share open=panels.share/>
-                        <Lessons open=panels.lessons/>
+                        <HelpDialog open=panels.help characters=characters/>
+                        <ShareDialog open=panels.share/>
+                        <LessonsDialog open=panels.lessons/>
                     }
                 })}
         </div>

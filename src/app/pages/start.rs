@@ -9,15 +9,14 @@ use crate::world::scenes::{self, Scene};
 
 use super::demonstrations::Demonstrations;
 use super::header::{Brand, ThemeButton};
-use super::help::Help;
-use crate::app::actions::context_menu::Menu;
+use super::help::HelpDialog;
+use crate::app::actions::context_menu::ContextMenu;
 use crate::app::browser::theme::Theme;
-use crate::app::erased::{Memo, on_click, reactive_view, view};
 use crate::app::panels::caption::Caption;
 use crate::app::stage::Stage;
-use crate::app::state::catalog::{GoOn, LessonCards};
-use crate::app::state::handle::Ctx;
-use crate::app::state::overlays::Tools;
+use crate::app::state::catalog::{ContinueButton, LessonCards};
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::overlays::Overlays;
 use crate::app::state::session::Kept;
 use crate::app::widgets::icon::Icon;
 
@@ -25,13 +24,13 @@ use crate::app::widgets::icon::Icon;
 #[component]
 pub(crate) fn Start(
     /// The world of the first scene.
-    ctx: Ctx,
+    player: PlayerHandle,
     /// The current theme.
     theme: RwSignal<Theme>,
 ) -> impl IntoView {
-    provide_context(ctx);
+    provide_context(player);
     // The live scene can be broken here, by the menu of its parts.
-    provide_context(Tools::new());
+    provide_context(Overlays::new());
     // The browser looked for the part in the address before it was drawn.
     request_animation_frame(|| {
         let part = window().location().hash().ok().filter(|hash| !hash.is_empty());
@@ -53,7 +52,7 @@ pub(crate) fn Start(
                     <a class="btn ghost" href="#talks">"Demonstrations"</a>
                     <a class="btn ghost" href="#embed">"Embed"</a>
                 </nav>
-                <button type="button" class="btn ghost" aria-haspopup="dialog" on:click=on_click(move |_| help.set(true))>
+                <button type="button" class="btn ghost" aria-haspopup="dialog" on:click=move |_| help.set(true)>
                     "What is simplified"
                 </button>
                 <ThemeButton theme=theme/>
@@ -67,7 +66,7 @@ pub(crate) fn Start(
                              kill a leader, and see what is really lost."
                         </p>
                         <p class="hero__ways">
-                            <GoOn/>
+                            <ContinueButton/>
                             <a class="btn" href=scene_address(&scenes::ALL[0])>"Open the sandbox"</a>
                             {Kept::is_any().then(|| view! { <a class="btn ghost" href="?resume">"Continue your last session"</a> })}
                         </p>
@@ -94,7 +93,7 @@ pub(crate) fn Start(
                     <pre class="start__embed" tabindex="0">{embed_code()}</pre>
                 </section>
             </main>
-            <Help open=help/>
+            <HelpDialog open=help/>
         </div>
     }
 }
@@ -102,17 +101,18 @@ pub(crate) fn Start(
 /// The first scene, small, with one button.
 #[component]
 fn Hero() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     let stage = NodeRef::<Div>::new();
-    crate::app::state::viewport::watch(ctx, stage, NodeRef::new());
+    crate::app::state::viewport::watch(player, stage, NodeRef::new());
     let transport = Memo::new(move |_| {
-        let frame = ctx.frame.read();
-        let transport = &frame.transport;
+        let model = player.model.read();
+        let transport = &model.transport;
         let nothing_to_come = transport.hop == 0 || transport.at_rest;
         (transport.playing, transport.at_head && nothing_to_come, transport.hop)
     });
     let publisher = move || {
-        ctx.frame
+        player
+            .model
             .read_untracked()
             .stage
             .apps
@@ -128,24 +128,24 @@ fn Hero() -> impl IntoView {
     let press = move |_| {
         let (playing, over, _) = transport.get_untracked();
         match publisher() {
-            Some(process) if over && !playing => ctx.send(PlayerCommand::Press(process)),
-            _ => ctx.send(PlayerCommand::Toggle),
+            Some(process) if over && !playing => player.dispatch(PlayerCommand::Press(process)),
+            _ => player.dispatch(PlayerCommand::Toggle),
         }
     };
     view! {
         <div class="hero__scene" role="group" aria-label="A live scene">
             <div class="stage" node_ref=stage>
                 <Stage files=false/>
-                <Menu/>
+                <ContextMenu/>
             </div>
             <div class="hero__play">
                 <button type="button" class="tb play" aria-label=word title=word data-testid="hero-play" on:click=press>
-                    {reactive_view(move || {
+                    {move || {
                         if transport.get().0 { Icon::Pause.view() } else { Icon::Play.view() }
-                    })}
+                    }}
                 </button>
                 <Caption/>
-                <span class="hero__hops">{reactive_view(move || format!("hop {}", transport.get().2))}</span>
+                <span class="hero__hops">{move || format!("hop {}", transport.get().2)}</span>
             </div>
         </div>
     }

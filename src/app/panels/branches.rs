@@ -6,16 +6,15 @@ use crate::view::PlayerCommand;
 use crate::view::base::format::seconds;
 use crate::view::model::BranchInfo;
 
-use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 use crate::app::widgets::popover::Popover;
 
 /// The button with the branch's name, and the list it opens.
 #[component]
 pub(crate) fn Branches() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let branches = Memo::new(move |_| ctx.frame.read().transport.branches.clone());
+    let player = expect_context::<PlayerHandle>();
+    let branches = Memo::new(move |_| player.model.read().transport.branches.clone());
     let chosen = RwSignal::new(0);
     let current = move |branches: &Vec<BranchInfo>| {
         let found = branches.iter().find(|branch| branch.current);
@@ -24,16 +23,16 @@ pub(crate) fn Branches() -> impl IntoView {
     let button = view! {
         {Icon::Branch.view()}
         <span class="branches__name" class:many=move || branches.with(|all| all.len() > 1)>
-            {reactive_view(move || branches.with(current))}
+            {move || branches.with(current)}
         </span>
     };
     let name = Signal::derive(move || {
         branches.with(|all| Some(format!("Branch {} of {}: show all", current(all), all.len())))
     });
     view! {
-        <Popover class="branches" button=button name=name done=chosen>
+        <Popover class="branches" button=button.into_any() name=name done=chosen>
             <div class="branches__list" role="group" aria-label="Branches" data-testid="branches">
-                {reactive_view(move || {
+                {move || {
                     branches
                         .get()
                         .into_iter()
@@ -48,10 +47,10 @@ pub(crate) fn Branches() -> impl IntoView {
                                     type="button"
                                     class="branches__item"
                                     aria-current=branch.current.then_some("true")
-                                    on:click=on_click(move |_| {
-                                        ctx.send(PlayerCommand::SwitchBranch(id));
+                                    on:click=move |_| {
+                                        player.dispatch(PlayerCommand::SwitchBranch(id));
                                         chosen.update(|count| *count += 1);
-                                    })
+                                    }
                                 >
                                     <b>{branch.name}</b>
                                     <span>{branch.what}</span>
@@ -60,8 +59,8 @@ pub(crate) fn Branches() -> impl IntoView {
                             }
                         })
                         .collect_view()
-                })}
-                <p class="quiet" hidden=reactive_attr(move || branches.with(|all| all.len() > 1))>
+                }}
+                <p class="quiet" hidden=move || branches.with(|all| all.len() > 1)>
                     "Step back and do something else: that starts a new branch, and this one stays here."
                 </p>
             </div>

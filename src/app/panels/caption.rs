@@ -2,18 +2,17 @@
 
 use leptos::prelude::*;
 
-use crate::view::model::{Caption as Told, CaptionSpan};
+use crate::view::model::{Caption as CaptionModel, CaptionSpan};
 use crate::view::{PlayerCommand, Token};
 
 use crate::app::browser::entity_id::{entity_of, id_of};
-use crate::app::erased::{Memo, on_click, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// The caption line.
 #[component]
 pub(crate) fn Caption() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let caption = Memo::new(move |_| ctx.frame.read().caption.clone());
+    let player = expect_context::<PlayerHandle>();
+    let caption = Memo::new(move |_| player.model.read().caption.clone());
     let tone = move || {
         caption.with(|caption| match (caption.fault, caption.class) {
             (true, _) => Token::Fault.var(),
@@ -24,27 +23,26 @@ pub(crate) fn Caption() -> impl IntoView {
     view! {
         <div class="caption" data-testid="caption">
             <span class="caption__dot" style:background=tone></span>
-            <p class="caption__text">{sentence(ctx, caption)}</p>
+            <p class="caption__text">{sentence(player, caption)}</p>
         </div>
     }
 }
 
 /// Returns the words of a caption; names in it highlight the things they stand for.
-pub(crate) fn sentence(ctx: Ctx, caption: Memo<Told>) -> AnyView {
-    reactive_view(move || {
-        caption.with(|caption| caption.spans.iter().map(|span| part(ctx, span)).collect_view())
-    })
-    .into_any()
+pub(crate) fn sentence(player: PlayerHandle, caption: Memo<CaptionModel>) -> impl IntoView {
+    move || {
+        caption.with(|caption| caption.spans.iter().map(|span| part(player, span)).collect_view())
+    }
 }
 
-fn part(ctx: Ctx, span: &CaptionSpan) -> AnyView {
+fn part(player: PlayerHandle, span: &CaptionSpan) -> AnyView {
     let (entity, text) = match span {
-        CaptionSpan::Text(text) => return view! { <span>{text.clone()}</span> },
-        CaptionSpan::Code(text) => return view! { <code>{text.clone()}</code> },
+        CaptionSpan::Text(text) => return view! { <span>{text.clone()}</span> }.into_any(),
+        CaptionSpan::Code(text) => return view! { <code>{text.clone()}</code> }.into_any(),
         CaptionSpan::Entity { entity, text } => (entity, text.clone()),
     };
     let hover = move |id: Option<String>| {
-        ctx.send(PlayerCommand::Hover(id.as_deref().and_then(entity_of)));
+        player.dispatch(PlayerCommand::Hover(id.as_deref().and_then(entity_of)));
     };
     let id = id_of(entity);
     let (enter, focus, click) = (id.clone(), id.clone(), id);
@@ -56,9 +54,10 @@ fn part(ctx: Ctx, span: &CaptionSpan) -> AnyView {
             on:pointerleave=move |_| hover(None)
             on:focus=move |_| hover(Some(focus.clone()))
             on:blur=move |_| hover(None)
-            on:click=on_click(move |_| ctx.select(entity_of(&click)))
+            on:click=move |_| player.select(entity_of(&click))
         >
             {text}
         </button>
     }
+    .into_any()
 }

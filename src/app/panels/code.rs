@@ -5,20 +5,19 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 
-use crate::samples::{Code, Language};
+use crate::samples::{Code, Language, Note};
 use crate::view::Entity;
 use crate::view::query::calls::Calls;
 
 use crate::app::browser::clipboard;
-use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::state::language::{language, remember};
 use crate::app::widgets::icon::Icon;
 
 /// Returns the list of languages. The choice applies to all code of the page.
-pub(crate) fn languages(ctx: Ctx) -> AnyView {
+pub(crate) fn languages(player: PlayerHandle) -> impl IntoView {
     let names = Language::ALL.map(|language| language.name().to_owned());
-    choice("Language", names.into(), ctx.language, remember)
+    choice("Language", names.into(), player.language, remember)
 }
 
 /// Returns a list to choose from. `then` gets the place of every new choice.
@@ -27,12 +26,11 @@ fn choice(
     names: Vec<String>,
     chosen: RwSignal<usize>,
     then: fn(usize),
-) -> AnyView {
-    let mut options: Vec<AnyView> = Vec::new();
-    for (n, name) in names.iter().enumerate() {
-        let selected = reactive_attr(move || chosen.get() == n);
-        options.push(view! { <option selected=selected>{name.clone()}</option> });
-    }
+) -> impl IntoView {
+    let option = |(n, name): (usize, &String)| {
+        view! { <option selected=move || chosen.get() == n>{name.clone()}</option> }
+    };
+    let options = names.iter().enumerate().map(option).collect_view();
     let choose = move |event: leptos::ev::Event| {
         let name = event_target_value(&event);
         let place = names.iter().position(|own| *own == name).unwrap_or_default();
@@ -49,30 +47,27 @@ pub(crate) const WIDE: usize = 54;
 
 /// Returns calls in the chosen language, in lines of this width, with forms of them that fail.
 pub(crate) fn listings(
-    ctx: Ctx,
+    player: PlayerHandle,
     codes: Memo<Vec<Code>>,
     width: usize,
-) -> Box<dyn FnMut() -> AnyView + Send> {
-    reactive_view(move || {
-        let codes = codes.get().into_iter().map(|code| listing(ctx, code, width));
-        codes.collect::<Vec<AnyView>>().into_any()
-    })
+) -> impl IntoView {
+    move || codes.get().into_iter().map(|code| listing(player, code, width)).collect_view()
 }
 
-fn listing(ctx: Ctx, code: Code, width: usize) -> AnyView {
+fn listing(player: PlayerHandle, code: Code, width: usize) -> impl IntoView {
     let copied = RwSignal::new(false);
     let code = Arc::new(code);
     let (text, program) = (Arc::clone(&code), Arc::clone(&code));
     let copy = move |_| {
-        let program = program.program(language(ctx.language.get_untracked()));
-        clipboard::copy(program, Box::new(move |done| copied.set(done)));
+        let program = program.program(language(player.language.get_untracked()));
+        clipboard::copy(program, move |done| copied.set(done));
     };
     let text = move || {
         copied.set(false);
-        text.text_within(language(ctx.language.get()), width)
+        text.text_within(language(player.language.get()), width)
     };
     let notes = move || {
-        let notes: Vec<AnyView> = code.notes(language(ctx.language.get())).map(note).collect();
+        let notes: Vec<_> = code.notes(language(player.language.get())).map(note).collect();
         (!notes.is_empty()).then(|| {
             let title = match notes.len() {
                 1 => "Another form that you may have seen fails".to_owned(),
@@ -83,17 +78,17 @@ fn listing(ctx: Ctx, code: Code, width: usize) -> AnyView {
     };
     view! {
         <div class="listing">
-            <pre tabindex="0">{reactive_view(text)}</pre>
-            <button type="button" class="btn ghost" title="A program that runs as it is" on:click=on_click(copy)>
+            <pre tabindex="0">{text}</pre>
+            <button type="button" class="btn ghost" title="A program that runs as it is" on:click=copy>
                 {Icon::Copy.view()}
-                <span>{reactive_view(move || if copied.get() { "Copied" } else { "Copy the program" })}</span>
+                <span>{move || if copied.get() { "Copied" } else { "Copy the program" }}</span>
             </button>
-            {reactive_view(notes)}
+            {notes}
         </div>
     }
 }
 
-fn note(note: &crate::samples::Note) -> AnyView {
+fn note(note: &Note) -> impl IntoView + use<> {
     let [seen, right, why] = note.texts();
     view! {
         <p>
@@ -105,23 +100,23 @@ fn note(note: &crate::samples::Note) -> AnyView {
 
 /// Returns the calls of this moment. They change only with an event or another selection, not with every
 /// picture.
-pub(crate) fn calls(ctx: Ctx) -> Memo<Calls> {
+pub(crate) fn calls(player: PlayerHandle) -> Memo<Calls> {
     let moment = Memo::new(move |_| {
-        let frame = ctx.frame.read();
-        (frame.status.digest.clone(), frame.selection.clone())
+        let model = player.model.read();
+        (model.status.digest.clone(), model.selection.clone())
     });
     // A memo that is never read sees no changes.
-    Memo::new(move |_| moment.with(|_| ctx.calls()))
+    Memo::new(move |_| moment.with(|_| player.calls()))
 }
 
 /// The inspector's section with the calls for the selected thing and for the last action.
 #[component]
 pub(crate) fn CodeSection() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let calls = calls(ctx);
+    let player = expect_context::<PlayerHandle>();
+    let calls = calls(player);
     let chosen = RwSignal::new(0_usize);
-    effect(move |before: Option<(Option<Entity>, Option<Code>)>| {
-        let selection = ctx.frame.read_untracked().selection.clone();
+    Effect::new(move |before: Option<(Option<Entity>, Option<Code>)>| {
+        let selection = player.model.read_untracked().selection.clone();
         let now = (selection, calls.with(|calls| calls.action.clone()));
         match before {
             Some((selection, _)) if selection != now.0 => chosen.set(0),
@@ -134,14 +129,9 @@ pub(crate) fn CodeSection() -> impl IntoView {
     });
     let names = Memo::new(move |_| {
         calls.with(|calls| {
-            let mut names: Vec<String> = Vec::new();
-            for code in &calls.thing {
-                names.push(code.title().to_owned());
-            }
-            if let Some(code) = &calls.action {
-                names.push(format!("Last: {}", code.title()));
-            }
-            names
+            let of_thing = calls.thing.iter().map(|code| code.title().to_owned());
+            let last = calls.action.iter().map(|code| format!("Last: {}", code.title()));
+            of_thing.chain(last).collect::<Vec<_>>()
         })
     });
     let shown = Memo::new(move |_| {
@@ -156,10 +146,10 @@ pub(crate) fn CodeSection() -> impl IntoView {
         <section class="calls" aria-label="Code" data-testid="calls">
             <div class="calls__head">
                 <h3 class="kick">"Code"</h3>
-                {languages(ctx)}
-                {reactive_view(move || choice("Call", names.get(), chosen, |_| {}))}
+                {languages(player)}
+                {move || choice("Call", names.get(), chosen, |_| {})}
             </div>
-            {listings(ctx, shown, NARROW)}
+            {listings(player, shown, NARROW)}
         </section>
     }
 }

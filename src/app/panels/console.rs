@@ -6,10 +6,9 @@ use leptos::task::spawn_local;
 
 use crate::console::{LineKind, State};
 
-use crate::app::actions::command_link::runnable;
+use crate::app::actions::command_link::with_command_links;
 use crate::app::browser::download::save;
-use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
 /// The console panel.
@@ -20,20 +19,21 @@ pub(crate) fn Console(
     /// True if the output is shown.
     open: RwSignal<bool>,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     let line = RwSignal::new(String::new());
     let options = RwSignal::new(Vec::<String>::new());
     let output = NodeRef::<Div>::new();
     let printed = Memo::new(move |_| {
-        ctx.console.track();
-        ctx.printed()
+        player.console_version.track();
+        player
+            .console_lines()
             .into_iter()
             .map(|(entry, output)| {
                 let running = matches!(output.state, State::Running | State::Listening);
                 let lines: Vec<(LineKind, String)> =
                     output.lines.into_iter().map(|line| (line.kind, line.text)).collect();
                 // A downloaded object can be saved.
-                let got = (!running).then(|| ctx.got_by(entry.position)).flatten();
+                let got = (!running).then(|| player.download_of_line(entry.position)).flatten();
                 let got = got.map(|(name, _)| (entry.position, name));
                 let (client, typed) = entry.prompt();
                 (client.to_owned(), typed.to_owned(), lines, running, got)
@@ -41,10 +41,10 @@ pub(crate) fn Console(
             .collect::<Vec<_>>()
     });
     // The line that a lesson is about is marked and scrolled to.
-    let wanted = Memo::new(move |_| ctx.frame.read().lesson.as_ref()?.line.clone());
+    let wanted = Memo::new(move |_| player.model.read().lesson.as_ref()?.line.clone());
     let is_wanted =
         move |text: &str| wanted.with(|wanted| wanted.as_ref().is_some_and(|it| text.contains(it)));
-    effect(move |_| {
+    Effect::new(move |_| {
         printed.track();
         wanted.track();
         open.track();
@@ -52,9 +52,9 @@ pub(crate) fn Console(
             request_animation_frame(move || show_last(&output));
         }
     });
-    effect(move |_| {
-        let Some(text) = ctx.prompt.get() else { return };
-        ctx.prompt.set(None);
+    Effect::new(move |_| {
+        let Some(text) = player.prompt.get() else { return };
+        player.prompt.set(None);
         // An empty text only puts the cursor there.
         if !text.is_empty() {
             line.set(text);
@@ -68,9 +68,9 @@ pub(crate) fn Console(
         });
     });
     let console_client = Memo::new(move |_| {
-        ctx.console.track();
-        ctx.frame.track();
-        ctx.console_client()
+        player.console_version.track();
+        player.model.track();
+        player.console_client()
     });
     let submit = move || {
         let text = line.get_untracked();
@@ -78,12 +78,12 @@ pub(crate) fn Console(
         if !text.trim().is_empty() {
             open.set(true);
             line.set(String::new());
-            ctx.enter(&text);
+            player.enter_line(&text);
         }
     };
     let complete = move || {
         let text = line.get_untracked();
-        let (start, found, common) = ctx.complete(&text);
+        let (start, found, common) = player.complete(&text);
         if !common.is_empty() && start <= text.len() {
             line.set(format!("{}{common}", &text[..start]));
         }
@@ -101,11 +101,11 @@ pub(crate) fn Console(
         "ArrowUp" | "ArrowDown" => {
             event.prevent_default();
             let older = event.key() == "ArrowUp";
-            if let Some(found) = ctx.recall(&line.get_untracked(), older) {
+            if let Some(found) = player.recall(&line.get_untracked(), older) {
                 line.set(found);
             }
         }
-        "c" if event.ctrl_key() => ctx.interrupt(),
+        "c" if event.ctrl_key() => player.interrupt(),
         "Escape" => {
             options.set(Vec::new());
             open.set(false);
@@ -116,7 +116,7 @@ pub(crate) fn Console(
         _ => {}
     };
     view! {
-        <section class="console" class:open=reactive_attr(move || open.get()) aria-label="Console">
+        <section class="console" class:open=move || open.get() aria-label="Console">
             <div
                 class="console__out"
                 node_ref=output
@@ -124,12 +124,12 @@ pub(crate) fn Console(
                 role="log"
                 tabindex="0"
                 aria-label="Console output"
-                hidden=reactive_attr(move || !open.get())
+                hidden=move || !open.get()
             >
-                <p class="console__line hint" hidden=reactive_attr(move || !printed.with(Vec::is_empty))>
+                <p class="console__line hint" hidden=move || !printed.with(Vec::is_empty)>
                     "The nats command line. Try: stream ls · help"
                 </p>
-                {reactive_view(move || {
+                {move || {
                     printed
                         .get()
                         .into_iter()
@@ -150,26 +150,26 @@ pub(crate) fn Console(
                                             };
                                             let marked = is_wanted(&text);
                                             let text = match kind {
-                                                LineKind::Hint => runnable(ctx, &text),
+                                                LineKind::Hint => with_command_links(player, &text).into_any(),
                                                 _ => text.into_any(),
                                             };
                                             view! { <div class=class class:marked=marked>{text}</div> }
                                         })
                                         .collect_view()}
-                                    {got.map(|(position, name)| save_button(ctx, position, &name))}
+                                    {got.map(|(position, name)| save_button(player, position, &name))}
                                     {running.then(|| view! { <div class="console__line hint">"…"</div> })}
                                 </div>
                             }
                         })
                         .collect_view()
-                })}
+                }}
             </div>
-            <div class="console__options" hidden=reactive_attr(move || options.with(Vec::is_empty)) data-testid="console-options">
-                {reactive_view(move || options.get().into_iter().map(|option| view! { <span>{option}</span> }).collect_view())}
+            <div class="console__options" hidden=move || options.with(Vec::is_empty) data-testid="console-options">
+                {move || options.get().into_iter().map(|option| view! { <span>{option}</span> }).collect_view()}
             </div>
             <div class="console__row">
                 <label class="console__label" for="console-input">
-                    <span class="console__client">{reactive_view(move || format!("{}> ", console_client.get()))}</span>
+                    <span class="console__client">{move || format!("{}> ", console_client.get())}</span>
                     "nats"
                 </label>
                 <input
@@ -181,7 +181,7 @@ pub(crate) fn Console(
                     spellcheck="false"
                     placeholder="stream ls   (help lists all commands, Tab completes)"
                     node_ref=input
-                    prop:value=reactive_attr(move || line.get())
+                    prop:value=move || line.get()
                     on:input=move |event| {
                         options.set(Vec::new());
                         line.set(event_target_value(&event));
@@ -192,21 +192,21 @@ pub(crate) fn Console(
                 <button
                     type="button"
                     class="console__toggle"
-                    aria-expanded=reactive_attr(move || open.get().to_string())
-                    aria-label=reactive_attr(move || if open.get() { "Hide the console output" } else { "Show the console output" })
-                    title=reactive_attr(move || if open.get() { "Hide the output" } else { "Show the output" })
-                    on:click=on_click(move |_| open.update(|open| *open = !*open))
+                    aria-expanded=move || open.get().to_string()
+                    aria-label=move || if open.get() { "Hide the console output" } else { "Show the console output" }
+                    title=move || if open.get() { "Hide the output" } else { "Show the output" }
+                    on:click=move |_| open.update(|open| *open = !*open)
                 >
                     {Icon::Up.view()}
                 </button>
                 <span class="status" data-testid="status">
-                    {reactive_view(move || {
-                        ctx.frame
-                            .with(|frame| {
-                                let status = &frame.status;
+                    {move || {
+                        player.model
+                            .with(|model| {
+                                let status = &model.status;
                                 format!("seed {} · {} events · {}", status.seed, status.events, status.digest)
                             })
-                    })}
+                    }}
                 </span>
             </div>
         </section>
@@ -229,14 +229,14 @@ fn show_last(output: &web_sys::HtmlElement) {
 }
 
 /// Returns the button that saves the object downloaded by a line.
-fn save_button(ctx: Ctx, position: u64, name: &str) -> AnyView {
+fn save_button(player: PlayerHandle, position: u64, name: &str) -> impl IntoView + use<> {
     let download = move |_| {
-        if let Some((name, chunks)) = ctx.got_by(position) {
-            spawn_local(save(name, chunks, Box::new(|_| true)));
+        if let Some((name, chunks)) = player.download_of_line(position) {
+            spawn_local(save(name, chunks, |_| true));
         }
     };
     view! {
-        <button type="button" class="btn" data-testid="console-save" on:click=on_click(download)>
+        <button type="button" class="btn" data-testid="console-save" on:click=download>
             {format!("Download {name}")}
         </button>
     }

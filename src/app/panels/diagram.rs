@@ -12,16 +12,15 @@ use crate::view::model::{
 use crate::view::{Entity, PlayerCommand, Token};
 
 use crate::app::browser::entity_id::entity_of;
-use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
 use crate::app::stage::lasting;
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::svg::{Drawing, Shape, classes};
 
 /// The diagram.
 #[component]
 pub(crate) fn Diagram() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let picture = Memo::new(move |_| ctx.frame.read().diagram.clone());
+    let player = expect_context::<PlayerHandle>();
+    let picture = Memo::new(move |_| player.model.read().diagram.clone());
     let hit = |event: &web_sys::Event| {
         let target = event.target()?.dyn_into::<web_sys::Element>().ok()?;
         let found = target.closest("[data-entity]").ok().flatten()?;
@@ -31,37 +30,37 @@ pub(crate) fn Diagram() -> impl IntoView {
         <svg
             class="diagram__svg"
             role="img"
-            aria-label=reactive_attr(move || {
+            aria-label=move || {
                 picture.with(|picture| match picture.a11y.as_str() {
                     // It is not drawn while it is hidden.
                     "" => "Sequence diagram".to_owned(),
                     said => said.to_owned(),
                 })
-            })
+            }
             viewBox=move || picture.with(|p| format!("0 0 {} {}", rounded(p.view.w.max(1.0), 0), rounded(p.view.h.max(1.0), 0)))
             on:click=move |event| {
                 if let Some(entity) = hit(&event) {
                     if let Entity::Event(id) = entity {
-                        ctx.send(PlayerCommand::SeekEvent(id));
+                        player.dispatch(PlayerCommand::SeekEvent(id));
                     }
-                    ctx.select(Some(entity));
+                    player.select(Some(entity));
                 }
             }
-            on:pointerover=move |event| ctx.send(PlayerCommand::Hover(hit(&event)))
-            on:pointerleave=move |_| ctx.send(PlayerCommand::Hover(None))
+            on:pointerover=move |event| player.dispatch(PlayerCommand::Hover(hit(&event)))
+            on:pointerleave=move |_| player.dispatch(PlayerCommand::Hover(None))
         >
             <Drawing shapes=move || picture.with(|picture| diagram(picture))/>
         </svg>
-        {heads(ctx, picture)}
-        {reactive_view(move || {
+        {heads(player, picture)}
+        {move || {
             picture.with(|p| p.truncated.clone()).map(|text| view! { <p class="diagram__left-out">{text}</p> })
-        })}
+        }}
     }
 }
 
 /// Returns the buttons that fold the lanes of clusters. The drawing is one picture to a screen reader, so
 /// they are beside it.
-fn heads(ctx: Ctx, picture: Memo<Arc<Picture>>) -> AnyView {
+fn heads(player: PlayerHandle, picture: Memo<Arc<Picture>>) -> impl IntoView {
     let heads = Memo::new(move |_| picture.with(|picture| picture.folds.clone()));
     let clusters = Memo::new(move |_| heads.with(Vec::len));
     let one = move |n: usize| {
@@ -74,22 +73,22 @@ fn heads(ctx: Ctx, picture: Memo<Arc<Picture>>) -> AnyView {
             <button
                 type="button"
                 class="lanes-fold"
-                aria-expanded=reactive_attr(move || (!folded.get()).to_string())
-                aria-label=reactive_attr(move || head.get().map(|head| head.a11y).unwrap_or_default())
-                title=reactive_attr(move || if folded.get() { "Show all lanes" } else { "Fold into one lane" })
-                style:top=reactive_attr(move || pixels(|head| head.y))
-                style:height=reactive_attr(move || pixels(|head| head.h))
-                on:click=on_click(move |_| {
+                aria-expanded=move || (!folded.get()).to_string()
+                aria-label=move || head.get().map(|head| head.a11y).unwrap_or_default()
+                title=move || if folded.get() { "Show all lanes" } else { "Fold into one lane" }
+                style:top=move || pixels(|head| head.y)
+                style:height=move || pixels(|head| head.h)
+                on:click=move |_| {
                     if let Some(head) = head.get_untracked() {
-                        ctx.send(PlayerCommand::FoldLanes(head.cluster, !head.folded));
+                        player.dispatch(PlayerCommand::FoldLanes(head.cluster, !head.folded));
                     }
-                })
+                }
             ></button>
         }
     };
     view! {
         <div class="lanes-folds" role="group" aria-label="Lanes by cluster" data-testid="folds">
-            {reactive_view(move || (0..clusters.get()).map(one).collect_view())}
+            {move || (0..clusters.get()).map(one).collect_view()}
         </div>
     }
 }

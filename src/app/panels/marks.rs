@@ -6,24 +6,22 @@ use leptos::prelude::*;
 use crate::view::PlayerCommand;
 use crate::view::base::format::rounded;
 
-use crate::app::erased::{Memo, on_click, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// The marks.
 #[component]
 pub(crate) fn Marks() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let marks = Memo::new(move |_| ctx.frame.read().transport.milestones.clone());
+    let player = expect_context::<PlayerHandle>();
+    let marks = Memo::new(move |_| player.model.read().transport.milestones.clone());
     // The text of the mark under the pointer, and its place.
-    let (told, at) = (RwSignal::new(None::<String>), RwSignal::new(String::new()));
+    let (tooltip, at) = (RwSignal::new(None::<String>), RwSignal::new(String::new()));
     view! {
-        <div class="marks" data-testid="marks" aria-hidden="true" on:pointerleave=move |_| told.set(None)>
-            {reactive_view(move || {
-                let mut all = Vec::new();
-                for mark in marks.get() {
+        <div class="marks" data-testid="marks" aria-hidden="true" on:pointerleave=move |_| tooltip.set(None)>
+            {move || {
+                marks.get().into_iter().map(|mark| {
                     let left = format!("{}%", rounded(mark.place * 100.0, 2));
                     let place = left.clone();
-                    all.push(view! {
+                    view! {
                         <button
                             type="button"
                             tabindex="-1"
@@ -33,20 +31,19 @@ pub(crate) fn Marks() -> impl IntoView {
                             style:left=left
                             on:pointerenter=move |_| {
                                 at.set(place.clone());
-                                told.set(ctx.story_of(mark.position));
+                                tooltip.set(player.story_of(mark.position));
                             }
-                            on:click=on_click(move |_| ctx.send(PlayerCommand::SeekPosition(mark.position)))
+                            on:click=move |_| player.dispatch(PlayerCommand::SeekPosition(mark.position))
                         ></button>
-                    });
-                }
-                all
-            })}
-            {reactive_view(move || {
-                let (text, left) = (told.get()?, at.get());
+                    }
+                }).collect_view()
+            }}
+            {move || {
+                let (text, left) = (tooltip.get()?, at.get());
                 // The text stays within the scrubber.
                 let shift = format!("translateX(-{left})");
                 Some(view! { <span class="marks__told" style:left=left style:transform=shift>{text}</span> })
-            })}
+            }}
         </div>
     }
 }

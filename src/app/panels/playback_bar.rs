@@ -8,8 +8,7 @@ use crate::view::{Pace, PlayerCommand, Token};
 use super::branches::Branches;
 use super::marks::Marks;
 use crate::app::actions::run_until::RunUntil;
-use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
 /// The number of steps of the scrubber.
@@ -17,13 +16,13 @@ const STEPS: f64 = 1_000.0;
 
 /// Returns a button with an icon that gives a command while it is enabled.
 pub(crate) fn button(
-    ctx: Ctx,
+    player: PlayerHandle,
     class: &'static str,
     icon: Icon,
     name: &'static str,
     enabled: impl Fn() -> bool + Copy + Send + Sync + 'static,
     command: PlayerCommand,
-) -> AnyView {
+) -> impl IntoView {
     view! {
         <button
             type="button"
@@ -31,12 +30,12 @@ pub(crate) fn button(
             aria-label=name
             title=name
             // Not `disabled`, because that would take the focus away while stepping.
-            aria-disabled=reactive_attr(move || (!enabled()).to_string())
-            on:click=on_click(move |_| {
+            aria-disabled=move || (!enabled()).to_string()
+            on:click=move |_| {
                 if enabled() {
-                    ctx.send(command.clone());
+                    player.dispatch(command.clone());
                 }
-            })
+            }
         >
             {icon.view()}
         </button>
@@ -58,9 +57,9 @@ const PACES: [(&str, &str, Pace); 9] = [
 
 /// The transport.
 #[component]
-pub(crate) fn Transport() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let transport = Memo::new(move |_| ctx.frame.read().transport.clone());
+pub(crate) fn PlaybackBar() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let transport = Memo::new(move |_| player.model.read().transport.clone());
     let can_back = move || transport.with(|t| t.can_back);
     let at_head = move || transport.with(|t| t.at_head);
     let playing = move || transport.with(|t| t.playing);
@@ -68,40 +67,40 @@ pub(crate) fn Transport() -> impl IntoView {
     view! {
         <div class="transport" role="group" aria-label="Transport">
             <div class="transport__buttons">
-                {button(ctx, "tb", Icon::First, "To the beginning", can_back, PlayerCommand::First)}
-                {button(ctx, "tb", Icon::Back, "One hop back", can_back, PlayerCommand::HopBack)}
-                {button(ctx, "tb", Icon::StepBack, "Previous step", can_back, PlayerCommand::StepBack)}
+                {button(player, "tb", Icon::First, "To the beginning", can_back, PlayerCommand::First)}
+                {button(player, "tb", Icon::Back, "One hop back", can_back, PlayerCommand::HopBack)}
+                {button(player, "tb", Icon::StepBack, "Previous step", can_back, PlayerCommand::StepBack)}
                 <button
                     type="button"
                     class="tb play"
                     data-testid="play"
-                    aria-label=reactive_attr(move || if playing() { "Pause" } else { "Play" })
-                    title=reactive_attr(move || if playing() { "Pause" } else { "Play" })
-                    on:click=on_click(move |_| ctx.send(PlayerCommand::Toggle))
+                    aria-label=move || if playing() { "Pause" } else { "Play" }
+                    title=move || if playing() { "Pause" } else { "Play" }
+                    on:click=move |_| player.dispatch(PlayerCommand::Toggle)
                 >
-                    {reactive_view(move || {
+                    {move || {
                         let icon = if playing() { Icon::Pause } else { Icon::Play };
                         icon.view()
-                    })}
+                    }}
                 </button>
-                {button(ctx, "tb", Icon::StepForward, "Next step", always, PlayerCommand::StepForward)}
-                {button(ctx, "tb", Icon::Forward, "One hop forward", always, PlayerCommand::HopForward)}
-                {button(ctx, "tb", Icon::Over, "Step over: to the end of the operation", always, PlayerCommand::StepOver)}
-                {button(ctx, "tb", Icon::Idle, "Run until nothing is open", always, PlayerCommand::RunToIdle)}
+                {button(player, "tb", Icon::StepForward, "Next step", always, PlayerCommand::StepForward)}
+                {button(player, "tb", Icon::Forward, "One hop forward", always, PlayerCommand::HopForward)}
+                {button(player, "tb", Icon::Over, "Step over: to the end of the operation", always, PlayerCommand::StepOver)}
+                {button(player, "tb", Icon::Idle, "Run until nothing is open", always, PlayerCommand::RunToIdle)}
                 <RunUntil/>
-                {button(ctx, "tb", Icon::Last, "To the end", move || !at_head(), PlayerCommand::Last)}
+                {button(player, "tb", Icon::Last, "To the end", move || !at_head(), PlayerCommand::Last)}
             </div>
             <div class="clock" data-testid="clock">
-                <span>{reactive_view(move || transport.with(|t| t.clock.clone()))}</span>
-                <small>{reactive_view(move || transport.with(|t| t.clock_rest.clone()))}</small>
-                {reactive_view(move || {
+                <span>{move || transport.with(|t| t.clock.clone())}</span>
+                <small>{move || transport.with(|t| t.clock_rest.clone())}</small>
+                {move || {
                     transport.with(|t| t.skipped.clone()).map(|skipped| view! { <em class="skipped">{Icon::Skip.view()}{skipped}</em> })
-                })}
+                }}
             </div>
             <div class="scrub">
                 <Marks/>
                 <svg class="scrub__picture" viewBox="0 0 120 20" preserveAspectRatio="none" aria-hidden="true">
-                    {reactive_view(move || {
+                    {move || {
                         transport
                             .with(|t| {
                                 t.buckets
@@ -127,7 +126,7 @@ pub(crate) fn Transport() -> impl IntoView {
                                     })
                                     .collect_view()
                             })
-                    })}
+                    }}
                 </svg>
                 <input
                     type="range"
@@ -137,17 +136,17 @@ pub(crate) fn Transport() -> impl IntoView {
                     min="0"
                     max=px(STEPS).to_string()
                     step="1"
-                    prop:value=reactive_attr(move || transport.with(|t| (t.fraction * STEPS).round()))
-                    style:--at=reactive_attr(move || transport.with(|t| format!("{}%", rounded(t.fraction * 100.0, 2))))
-                    aria-valuetext=reactive_attr(move || {
+                    prop:value=move || transport.with(|t| (t.fraction * STEPS).round())
+                    style:--at=move || transport.with(|t| format!("{}%", rounded(t.fraction * 100.0, 2)))
+                    aria-valuetext=move || {
                         transport
                             .with(|t| {
                                 format!("hop {} of {}, {}{}", t.hop, t.hops, t.clock, t.clock_rest)
                             })
-                    })
+                    }
                     on:input=move |event| {
                         let range: web_sys::HtmlInputElement = event_target(&event);
-                        ctx.send(PlayerCommand::SeekFraction(range.value_as_number() / STEPS));
+                        player.dispatch(PlayerCommand::SeekFraction(range.value_as_number() / STEPS));
                     }
                 />
             </div>
@@ -158,7 +157,7 @@ pub(crate) fn Transport() -> impl IntoView {
                     on:change=move |event| {
                         let chosen = event_target_value(&event);
                         if let Some((_, _, pace)) = PACES.iter().find(|(id, _, _)| *id == chosen) {
-                            ctx.send(PlayerCommand::SetPace(*pace));
+                            player.dispatch(PlayerCommand::SetPace(*pace));
                         }
                     }
                 >
@@ -177,8 +176,8 @@ pub(crate) fn Transport() -> impl IntoView {
                 class="tb undo"
                 aria-label="Undo the last thing done"
                 title="Undo the last thing done"
-                aria-disabled=reactive_attr(move || (!transport.with(|t| t.can_undo)).to_string())
-                on:click=on_click(move |_| ctx.send(PlayerCommand::Undo))
+                aria-disabled=move || (!transport.with(|t| t.can_undo)).to_string()
+                on:click=move |_| player.dispatch(PlayerCommand::Undo)
             >
                 {Icon::Restart.view()}
             </button>

@@ -10,18 +10,17 @@ use crate::world::faults::{CRASH, CUT, PAUSE};
 use super::wire::Wire;
 use crate::app::actions::add_app::AddApp;
 use crate::app::actions::buttons::button;
-use crate::app::actions::command_link::runnable;
-use crate::app::erased::{Memo, on_click, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::actions::command_link::with_command_links;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
 /// The scene panel.
 #[component]
-pub(crate) fn Scene() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let stage = Memo::new(move |_| ctx.frame.read().stage.clone());
-    let broken = Memo::new(move |_| !ctx.frame.read().faults.broken.is_empty());
-    let scene = ctx.scene();
+pub(crate) fn SceneInfo() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let stage = Memo::new(move |_| player.model.read().stage.clone());
+    let broken = Memo::new(move |_| !player.model.read().faults.broken.is_empty());
+    let scene = player.scene();
     view! {
         <section class="sec">
             <p class="kick">"Sandbox"</p>
@@ -31,18 +30,18 @@ pub(crate) fn Scene() -> impl IntoView {
                 {scene
                     .map_or(&[][..], |scene| scene.tries)
                     .iter()
-                    .map(|try_this| view! { <li>{runnable(ctx, try_this)}</li> })
+                    .map(|try_this| view! { <li>{with_command_links(player, try_this)}</li> })
                     .collect_view()}
             </ol>
             <PublishButton/>
             <StartAfresh/>
         </section>
-        {create(ctx)}
+        {create(player)}
         <AddApp/>
         <section class="sec" aria-labelledby="break-title">
             <h2 class="kick" id="break-title">"Break something"</h2>
             <div class="faults">
-                {reactive_view(move || {
+                {move || {
                     let broken = broken.get();
                     stage.with(|stage| quick_faults(stage, broken))
                         .into_iter()
@@ -53,11 +52,11 @@ pub(crate) fn Scene() -> impl IntoView {
                                     class="btn"
                                     class:danger=breaks
                                     aria-disabled=input.is_none().to_string()
-                                    on:click=on_click(move |_| {
+                                    on:click=move |_| {
                                         if let Some(input) = input.clone() {
-                                            ctx.act(input);
+                                            player.apply_input(input);
                                         }
-                                    })
+                                    }
                                 >
                                     {icon.view()}
                                     <span>{label}</span>
@@ -65,7 +64,7 @@ pub(crate) fn Scene() -> impl IntoView {
                             }
                         })
                         .collect_view()
-                })}
+                }}
             </div>
         </section>
         <Wire/>
@@ -73,13 +72,13 @@ pub(crate) fn Scene() -> impl IntoView {
 }
 
 /// Returns the buttons that create streams and buckets.
-fn create(ctx: Ctx) -> AnyView {
+fn create(player: PlayerHandle) -> impl IntoView {
     let place = Entity::Cluster(0);
-    let offered = ctx.offers(&place).into_iter();
+    let offered = player.menu_actions(&place).into_iter();
     view! {
         <section class="sec" aria-labelledby="create-title">
             <h2 class="kick" id="create-title">"Create"</h2>
-            <div class="offers">{offered.map(|(label, offer)| button(ctx, label, offer, &place)).collect_view()}</div>
+            <div class="offers">{offered.map(|(label, offer)| button(player, label, offer, &place)).collect_view()}</div>
         </section>
     }
 }
@@ -87,45 +86,45 @@ fn create(ctx: Ctx) -> AnyView {
 /// The button that begins the scene again. The session is kept otherwise, even after a reload.
 #[component]
 fn StartAfresh() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     let begun = Memo::new(move |_| {
-        let frame = ctx.frame.read();
-        frame.transport.end > frame.transport.start
+        let model = player.model.read();
+        model.transport.end > model.transport.start
     });
-    reactive_view(move || {
+    move || {
         begun.get().then(|| {
             view! {
-                <button type="button" class="btn ghost afresh" on:click=on_click(move |_| ctx.start_afresh())>
+                <button type="button" class="btn ghost afresh" on:click=move |_| player.restart()>
                     {Icon::Restart.view()}
                     <span>"Start afresh"</span>
                 </button>
             }
         })
-    })
+    }
 }
 
 /// The main button: publish a message.
 #[component]
 fn PublishButton() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     let publisher = Memo::new(move |_| {
-        let frame = ctx.frame.read();
-        let app = frame.stage.apps.iter().find(|app| app.button.is_some())?;
+        let model = player.model.read();
+        let app = model.stage.apps.iter().find(|app| app.button.is_some())?;
         Some((app.process, app.name.text.clone()))
     });
     view! {
-        {reactive_view(move || {
+        {move || {
             publisher
                 .get()
                 .map(|(process, name)| {
                     view! {
-                        <button type="button" class="btn pri" data-testid="publish" on:click=on_click(move |_| ctx.send(PlayerCommand::Press(process)))>
+                        <button type="button" class="btn pri" data-testid="publish" on:click=move |_| player.dispatch(PlayerCommand::Press(process))>
                             {Icon::Send.view()}
                             <span>{format!("Publish as {name}")}</span>
                         </button>
                     }
                 })
-        })}
+        }}
     }
 }
 

@@ -8,8 +8,7 @@ use crate::view::base::format::count;
 use crate::view::{Entity, PlayerCommand};
 
 use crate::app::browser::entity_id::id_of;
-use crate::app::erased::{Memo, effect, on_click, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// The height of the upper edge in which lines fade, in pixels: see the style sheet.
 const FADE: i32 = 14;
@@ -17,8 +16,8 @@ const FADE: i32 = 14;
 /// The protocol lines.
 #[component]
 pub(crate) fn Wire() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let lines = Memo::new(move |_| ctx.frame.read().wire.clone());
+    let player = expect_context::<PlayerHandle>();
+    let lines = Memo::new(move |_| player.model.read().wire.clone());
     let list = NodeRef::<Div>::new();
     // Not whenever a line changes: a line must stay under the pointer.
     let newest = Memo::new(move |_| {
@@ -27,7 +26,7 @@ pub(crate) fn Wire() -> impl IntoView {
             (lines.last().map(|line| line.event), now.map(|line| line.event))
         })
     });
-    effect(move |_| {
+    Effect::new(move |_| {
         // Read, not only tracked: a memo that nothing reads is never updated.
         newest.get();
         if let Some(list) = list.get() {
@@ -46,7 +45,7 @@ pub(crate) fn Wire() -> impl IntoView {
                 aria-label="Protocol lines"
             >
                 <div class="wire__all">
-                    {reactive_view(move || {
+                    {move || {
                         lines
                             .get()
                             .iter()
@@ -60,11 +59,11 @@ pub(crate) fn Wire() -> impl IntoView {
                                         class:now=line.now
                                         data-entity=id_of(&Entity::Event(event))
                                         title=format!("{} to {}, {}", line.from, line.to, count(line.bytes as u64, "byte"))
-                                        on:click=on_click(move |_| ctx.select(Some(Entity::Event(event))))
+                                        on:click=move |_| player.select(Some(Entity::Event(event)))
                                         on:pointerenter=move |_| {
-                                            ctx.send(PlayerCommand::Hover(Some(Entity::Event(event))));
+                                            player.dispatch(PlayerCommand::Hover(Some(Entity::Event(event))));
                                         }
-                                        on:pointerleave=move |_| ctx.send(PlayerCommand::Hover(None))
+                                        on:pointerleave=move |_| player.dispatch(PlayerCommand::Hover(None))
                                     >
                                         <span class="wire__way">{format!("{} → {}", line.from, line.to)}</span>
                                         <span class="wire__verb" style:color=line.class.token().var()>
@@ -76,11 +75,11 @@ pub(crate) fn Wire() -> impl IntoView {
                                 }
                             })
                             .collect_view()
-                    })}
-                    {reactive_view(move || {
+                    }}
+                    {move || {
                         let none = lines.with(|lines| lines.is_empty());
                         none.then(|| view! { <p class="quiet">"Nothing was sent yet. Publish something."</p> })
-                    })}
+                    }}
                 </div>
             </div>
         </section>

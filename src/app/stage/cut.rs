@@ -8,8 +8,8 @@ use crate::view::model::{Point, Stage as Picture};
 use crate::world::Input;
 use crate::world::faults::partition;
 
-use crate::app::state::handle::Ctx;
-use crate::app::state::overlays::Tools;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::overlays::Overlays;
 
 /// The line that is being drawn, if there is one.
 pub(super) type Line = RwSignal<Option<(Point, Point)>>;
@@ -27,8 +27,13 @@ pub(super) fn place(event: &web_sys::MouseEvent, picture: &Picture) -> Option<Po
 }
 
 /// Begins a line where the pointer is pressed, if a cut is to be drawn.
-pub(super) fn begin(event: &web_sys::PointerEvent, tools: Tools, line: Line, picture: &Picture) {
-    if !tools.cutting.get_untracked() {
+pub(super) fn begin(
+    event: &web_sys::PointerEvent,
+    overlays: Overlays,
+    line: Line,
+    picture: &Picture,
+) {
+    if !overlays.cutting.get_untracked() {
         return;
     }
     if let Some(at) = place(event, picture) {
@@ -41,7 +46,7 @@ pub(super) fn begin(event: &web_sys::PointerEvent, tools: Tools, line: Line, pic
 }
 
 /// Extends the line to the pointer.
-pub(super) fn go_on(event: &web_sys::PointerEvent, line: Line, picture: &Picture) {
+pub(super) fn on_move(event: &web_sys::PointerEvent, line: Line, picture: &Picture) {
     if let (Some((from, _)), Some(at)) = (line.get_untracked(), place(event, picture)) {
         line.set(Some((from, at)));
     }
@@ -49,11 +54,11 @@ pub(super) fn go_on(event: &web_sys::PointerEvent, line: Line, picture: &Picture
 
 /// Cuts the links that the line crosses when the pointer is released. If it crosses none, another can be
 /// drawn.
-pub(super) fn end(ctx: Ctx, tools: Tools, line: Line, picture: &Picture) {
+pub(super) fn end(player: PlayerHandle, overlays: Overlays, line: Line, picture: &Picture) {
     let Some((from, to)) = line.get_untracked() else { return };
     line.set(None);
     if let Some(sides) = cut::sides(picture, from, to) {
-        tools.cutting.set(false);
-        ctx.act(Input::Fault(partition(&sides, tools.silent.get_untracked())));
+        overlays.cutting.set(false);
+        player.apply_input(Input::Fault(partition(&sides, overlays.silent.get_untracked())));
     }
 }

@@ -9,8 +9,8 @@ use crate::view::model::{Point, Stage as Picture};
 
 use super::cut::{Line, place};
 use crate::app::browser::entity_id::entity_of;
-use crate::app::state::handle::Ctx;
-use crate::app::state::overlays::Tools;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::overlays::Overlays;
 
 /// The distance from which a press is a drag and no click.
 const LEAST: f64 = 14.0;
@@ -40,8 +40,8 @@ fn stream_of(entity: Entity) -> Entity {
 }
 
 /// Draws the line to the pointer, or changes the latency, once the pointer is far enough from the beginning.
-pub(super) fn go_on(
-    ctx: Ctx,
+pub(super) fn on_move(
+    player: PlayerHandle,
     event: &web_sys::PointerEvent,
     pressed: Pressed,
     line: Line,
@@ -62,22 +62,27 @@ pub(super) fn go_on(
     if !matches!(entity, Entity::Link(..)) {
         return line.set(Some((from, at)));
     }
-    if ctx.selection().as_ref() != Some(&entity) {
-        ctx.select(Some(entity.clone()));
+    if player.selection().as_ref() != Some(&entity) {
+        player.select(Some(entity.clone()));
     }
-    if let Some(input) = ctx.nearer(at.x < from.x) {
-        ctx.act(input);
+    if let Some(input) = player.latency_step(at.x < from.x) {
+        player.apply_input(input);
     }
     pressed.set_value(Some((entity, at)));
 }
 
 /// Opens the form for the stream or cluster under the pointer.
-pub(super) fn end(ctx: Ctx, tools: Tools, event: &web_sys::PointerEvent, from: &Entity) {
+pub(super) fn end(
+    player: PlayerHandle,
+    overlays: Overlays,
+    event: &web_sys::PointerEvent,
+    from: &Entity,
+) {
     let (x, y) = (event.client_x() as f32, event.client_y() as f32);
     let under = document().element_from_point(x, y);
     let under = under.and_then(|under| under.closest("[data-entity]").ok().flatten());
     let to = under.and_then(|under| entity_of(&under.get_attribute("data-entity")?));
-    if let Some(form) = to.and_then(|to| ctx.copy_form(from, &stream_of(to))) {
-        tools.form.set(Some(form));
+    if let Some(form) = to.and_then(|to| player.copy_form(from, &stream_of(to))) {
+        overlays.form.set(Some(form));
     }
 }

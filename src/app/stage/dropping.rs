@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use crate::app::browser::entity_id::entity_of;
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// The state of a drag.
 #[derive(Clone, Copy)]
@@ -17,7 +17,7 @@ pub(super) struct Dropping {
 
 impl Dropping {
     /// Listens to drags over the page, as long as the calling component lives.
-    pub(super) fn watch(ctx: Ctx) -> Self {
+    pub(super) fn watch(player: PlayerHandle) -> Self {
         let dropping = Self { files: RwSignal::new(false), over: RwSignal::new(String::new()) };
         let moved = move |event: web_sys::DragEvent| dropping.moved(&event);
         let left = move |event: web_sys::DragEvent| {
@@ -26,7 +26,7 @@ impl Dropping {
                 dropping.ended();
             }
         };
-        let dropped = move |event: web_sys::DragEvent| dropping.dropped(ctx, &event);
+        let dropped = move |event: web_sys::DragEvent| dropping.dropped(player, &event);
         let listeners = [
             window_event_listener(leptos::ev::dragover, moved),
             window_event_listener(leptos::ev::dragleave, left),
@@ -60,7 +60,7 @@ impl Dropping {
         }
     }
 
-    fn dropped(self, ctx: Ctx, event: &web_sys::DragEvent) {
+    fn dropped(self, player: PlayerHandle, event: &web_sys::DragEvent) {
         self.ended();
         if event.default_prevented() {
             return;
@@ -69,7 +69,7 @@ impl Dropping {
         event.prevent_default();
         let store = store_under(event).and_then(|id| entity_of(&id));
         if let (Some(store), Some(files)) = (store, data.files()) {
-            ctx.dropped.set(Some((store, files)));
+            player.dropped_files.set(Some((store, files)));
         }
     }
 }

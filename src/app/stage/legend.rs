@@ -2,13 +2,12 @@
 
 use leptos::prelude::*;
 
-use crate::view::model::{Entry, Legend as Words, Sign};
+use crate::view::model::{Entry, Legend as LegendModel, Sign};
 use crate::view::{Class, PlayerCommand};
 
 use super::shape_path;
 use crate::app::actions::faults::FaultList;
-use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 use crate::app::widgets::popover::Popover;
 
@@ -41,12 +40,12 @@ const fn picture(sign: Sign) -> (&'static str, &'static str) {
 /// The button that opens the legend and the traffic filter.
 #[component]
 pub(crate) fn LegendButton() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let classes = Memo::new(move |_| ctx.frame.read().classes.clone());
-    let words: Memo<Words> = Memo::new(move |_| ctx.frame.read().stage.legend.clone());
+    let player = expect_context::<PlayerHandle>();
+    let classes = Memo::new(move |_| player.model.read().classes.clone());
+    let words: Memo<LegendModel> = Memo::new(move |_| player.model.read().stage.legend.clone());
     let button = view! {
         <span class="legend__word">"Legend"</span>
-        {reactive_view(move || {
+        {move || {
             let classes = classes.get();
             let line = words.with(|words| words.line(|class| classes.contains(&(class, true))));
             line.into_iter()
@@ -58,13 +57,13 @@ pub(crate) fn LegendButton() -> impl IntoView {
                     view! { <span class="legend__item">{picture}{name}</span> }
                 })
                 .collect_view()
-        })}
+        }}
     };
     view! {
-        <Popover class="legend" button=button>
+        <Popover class="legend" button=button.into_any()>
             <fieldset class="legend__part">
                 <legend class="kick">"Traffic that is shown"</legend>
-                {reactive_view(move || {
+                {move || {
                     classes
                         .get()
                         .into_iter()
@@ -76,7 +75,7 @@ pub(crate) fn LegendButton() -> impl IntoView {
                                         prop:checked=shown
                                         on:change=move |event| {
                                             let show = event_target_checked(&event);
-                                            ctx.send(PlayerCommand::ShowClass(class, show));
+                                            player.dispatch(PlayerCommand::ShowClass(class, show));
                                         }
                                     />
                                     {sample(class)}
@@ -86,16 +85,16 @@ pub(crate) fn LegendButton() -> impl IntoView {
                             }
                         })
                         .collect_view()
-                })}
+                }}
             </fieldset>
             <div class="legend__part">
                 <p class="kick">"Signs"</p>
-                {reactive_view(move || {
-                    words.with(|words| words.signs.iter().map(|of| explained(*of)).collect_view())
-                })}
-                {reactive_view(move || {
+                {move || {
+                    words.with(|words| words.signs.iter().map(|of| sign_row(*of)).collect_view())
+                }}
+                {move || {
                     words.with(|words| (!words.subjects.is_empty()).then(|| subjects(words)))
-                })}
+                }}
             </div>
         </Popover>
     }
@@ -107,26 +106,26 @@ pub(crate) fn Legend(
     /// True if it has a link that opens the page outside the frame.
     embed: bool,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     view! {
         <div class="legend-row">
             <LegendButton/>
-            {inner(ctx)}
+            {inner_traffic_switch(player)}
             <FaultList/>
-            {embed.then(|| out(ctx))}
+            {embed.then(|| sandbox_link(player))}
         </div>
     }
 }
 
 /// Returns a sign with its name and its meaning.
-fn explained(of: Sign) -> AnyView {
+fn sign_row(of: Sign) -> impl IntoView {
     let (name, means) = of.words();
     let class = if of == Sign::ClusterLeader { "check legend__star" } else { "check" };
     view! { <p class=class>{sign(of)}{name}<small>{means}</small></p> }
 }
 
 /// Returns the colours of messages in streams.
-fn subjects(words: &Words) -> AnyView {
+fn subjects(words: &LegendModel) -> impl IntoView + use<> {
     let rows = words.subjects.iter().map(|(tone, subjects)| {
         let square = view! {
             <svg class="sample" viewBox="-7 -7 14 14" width="12" height="12" aria-hidden="true">
@@ -142,8 +141,8 @@ fn subjects(words: &Words) -> AnyView {
 }
 
 /// Returns the switch for Raft traffic and heartbeats; it is between on and off if a part of them is shown.
-fn inner(ctx: Ctx) -> AnyView {
-    let shown = Memo::new(move |_| ctx.frame.read().inner);
+fn inner_traffic_switch(player: PlayerHandle) -> impl IntoView {
+    let shown = Memo::new(move |_| player.model.read().inner);
     let pressed = move || match shown.get() {
         None => "mixed",
         Some(true) => "true",
@@ -153,10 +152,10 @@ fn inner(ctx: Ctx) -> AnyView {
         <button
             type="button"
             class="legend__inner"
-            aria-pressed=reactive_attr(pressed)
+            aria-pressed=pressed
             title="Show or hide Raft and heartbeats (H)"
             data-testid="inner"
-            on:click=on_click(move |_| ctx.send(PlayerCommand::ToggleInner))
+            on:click=move |_| player.dispatch(PlayerCommand::ToggleInner)
         >
             <i class="legend__lamp" aria-hidden="true"></i>
             <span>"Raft"<span class="legend__more">" and heartbeats"</span></span>
@@ -166,9 +165,9 @@ fn inner(ctx: Ctx) -> AnyView {
 
 /// Returns the link from a frame to the current moment on a page of its own. Its address is computed when it
 /// is about to be used.
-pub(crate) fn out(ctx: Ctx) -> AnyView {
+pub(crate) fn sandbox_link(player: PlayerHandle) -> impl IntoView {
     let address = RwSignal::new("./".to_owned());
-    let look = move || address.set(crate::app::actions::share::address("", &ctx.link()));
+    let look = move || address.set(crate::app::actions::share::address("", &player.share_link()));
     view! {
         <a
             class="legend__out"

@@ -2,18 +2,17 @@
 
 use leptos::prelude::*;
 
-use crate::app::erased::{Memo, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// The summary and the live region; both invisible.
 #[component]
-pub(crate) fn Live() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let summary = Memo::new(move |_| ctx.frame.read().stage.summary.clone());
-    let said = Memo::new(move |_| ctx.frame.read().announcement.clone());
+pub(crate) fn LiveRegion() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let summary = Memo::new(move |_| player.model.read().stage.summary.clone());
+    let said = Memo::new(move |_| player.model.read().announcement.clone());
     view! {
         <section class="unseen" aria-label="Scene summary">
-            <p>{reactive_view(move || summary.get())}</p>
+            <p>{move || summary.get()}</p>
             <p>
                 "The play area shows clusters, servers, streams and apps. Tab moves into it, "
                 "arrow keys move between its parts, Enter selects one, M lists its actions. "
@@ -21,7 +20,7 @@ pub(crate) fn Live() -> impl IntoView {
             </p>
         </section>
         <div class="unseen" role="status" aria-live="polite" data-testid="live">
-            {reactive_view(move || said.get().text)}
+            {move || said.get().text}
         </div>
     }
 }

@@ -21,11 +21,10 @@ use crate::view::base::format::{px, rounded};
 use crate::view::model::{Rect, Stage as Picture};
 use crate::view::{Entity, PlayerCommand, Shape as Form};
 
-use super::actions::link_sliders::StageTuner;
+use super::actions::link_sliders::StageLinkSliders;
 use super::browser::entity_id::{entity_of, id_of};
-use super::erased::{Memo, reactive_attr, reactive_view, view};
-use super::state::handle::Ctx;
-use super::state::overlays::Tools;
+use super::state::handle::PlayerHandle;
+use super::state::overlays::Overlays;
 use super::state::viewport::is_narrow;
 use super::widgets::svg::{Drawing, Shape};
 use dropping::Dropping;
@@ -42,13 +41,13 @@ pub(crate) fn Stage(
     /// True if files can be dropped here, because there is an inspector that accepts them.
     files: bool,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let dropping = files.then(|| Dropping::watch(ctx));
+    let player = expect_context::<PlayerHandle>();
+    let dropping = files.then(|| Dropping::watch(player));
     let over = move || dropping.map_or_else(String::new, |dropping| dropping.over.get());
-    let picture = Memo::new(move |_| ctx.frame.read().stage.clone());
+    let picture = Memo::new(move |_| player.model.read().stage.clone());
     // The only part of the stage that Tab reaches; arrow keys lead to the others.
     let here = RwSignal::new(String::new());
-    let tools = expect_context::<Tools>();
+    let overlays = expect_context::<Overlays>();
     let line: cut::Line = RwSignal::new(None);
     // True after a cut or a drag: the click that ends it selects nothing.
     let cut = StoredValue::new(false);
@@ -71,49 +70,51 @@ pub(crate) fn Stage(
         Some(PlayerCommand::Press(crate::kernel::ProcId(process)))
     };
     let open_menu = move |event: &web_sys::MouseEvent| {
-        tools.menu.set(Some((f64::from(event.client_x()), f64::from(event.client_y()))));
+        overlays.menu.set(Some((f64::from(event.client_x()), f64::from(event.client_y()))));
     };
     let on_click = move |event: web_sys::MouseEvent| {
-        if cut.get_value() || tools.cutting.get_untracked() {
+        if cut.get_value() || overlays.cutting.get_untracked() {
             return cut.set_value(false);
         }
         if let Some(command) = press(&event) {
-            return ctx.send(command);
+            return player.dispatch(command);
         }
         if is_vacant(&event) {
             let at = picture.with_untracked(|picture| cluster_at(&event, picture));
             let place = at.unwrap_or(Entity::Cluster(0));
-            let create = ctx.offers(&place).into_iter().next();
-            return create.into_iter().for_each(|(_, offer)| tools.take(ctx, offer, &place));
+            let create = player.menu_actions(&place).into_iter().next();
+            return create
+                .into_iter()
+                .for_each(|(_, offer)| overlays.start_action(player, offer, &place));
         }
         // Only a cluster's name selects it: a click on its background selects nothing.
         let found = hit(&event).filter(|(entity, element)| {
             !matches!(entity, Entity::Cluster(_)) || element.has_attribute("data-stop")
         });
         let found = found.map(|(entity, _)| entity);
-        ctx.select(found.clone());
-        if found.is_some() && ctx.presenting.get_untracked() {
+        player.select(found.clone());
+        if found.is_some() && player.presenting.get_untracked() {
             // There is no inspector beside the stage.
             return open_menu(&event);
         }
         // A click on a console puts the cursor there; elsewhere, letters are shortcuts.
-        if found.is_some_and(|found| ctx.is_typist(&found)) && !is_narrow() {
-            ctx.prompt.set(Some(String::new()));
+        if found.is_some_and(|found| player.is_console_client(&found)) && !is_narrow() {
+            player.prompt.set(Some(String::new()));
         }
     };
     let on_menu = move |event: web_sys::MouseEvent| {
         let Some((entity, element)) = hit(&event) else { return };
         event.prevent_default();
         here.set(element.get_attribute("data-entity").unwrap_or_default());
-        ctx.select(Some(entity));
+        player.select(Some(entity));
         open_menu(&event);
     };
     let on_key = move |event: web_sys::KeyboardEvent| match event.key().as_str() {
         "Enter" | " " => {
             if let Some(command) = press(&event) {
-                ctx.send(command);
+                player.dispatch(command);
             } else if let Some((entity, _)) = hit(&event) {
-                ctx.select(Some(entity));
+                player.select(Some(entity));
             } else {
                 return;
             }
@@ -122,9 +123,9 @@ pub(crate) fn Stage(
         }
         key @ ("+" | "-") => {
             // The keys change the selected link only while it has the focus.
-            let on_it = hit(&event).map(|(entity, _)| entity) == ctx.selection();
-            if let Some(input) = ctx.nearer(key == "-").filter(|_| on_it) {
-                ctx.act(input);
+            let on_it = hit(&event).map(|(entity, _)| entity) == player.selection();
+            if let Some(input) = player.latency_step(key == "-").filter(|_| on_it) {
+                player.apply_input(input);
                 event.prevent_default();
                 event.stop_propagation();
             }
@@ -143,25 +144,25 @@ pub(crate) fn Stage(
     view! {
         <svg
             class="stage__svg"
-            class:dropping=reactive_attr(move || dropping.is_some_and(|dropping| dropping.files.get()))
+            class:dropping=move || dropping.is_some_and(|dropping| dropping.files.get())
             role="group"
             aria-label="Play area"
             viewBox=move || picture.with(|p| format!("0 0 {} {}", rounded(p.view.w.max(1.0), 0), rounded(p.view.h.max(1.0), 0)))
-            class:cutting=reactive_attr(move || tools.cutting.get())
+            class:cutting=move || overlays.cutting.get()
             on:click=on_click
             on:contextmenu=on_menu
             on:pointerdown=move |event| {
                 cut.set_value(false);
                 picture.with_untracked(|picture| {
-                    cut::begin(&event, tools, line, picture);
-                    let found = hit(&event).filter(|_| files && !tools.cutting.get_untracked());
+                    cut::begin(&event, overlays, line, picture);
+                    let found = hit(&event).filter(|_| files && !overlays.cutting.get_untracked());
                     dragging::begin(&event, found.map(|(entity, _)| entity), pressed, picture);
                 });
             }
             on:pointermove=move |event| {
                 picture.with_untracked(|picture| {
-                    cut::go_on(&event, line, picture);
-                    dragging::go_on(ctx, &event, pressed, line, cut, picture);
+                    cut::on_move(&event, line, picture);
+                    dragging::on_move(player, &event, pressed, line, cut, picture);
                 });
             }
             on:pointerup=move |event| {
@@ -171,10 +172,10 @@ pub(crate) fn Stage(
                     cut.set_value(true);
                     if let Some((stream, _)) = copied {
                         line.set(None);
-                        return dragging::end(ctx, tools, &event, &stream);
+                        return dragging::end(player, overlays, &event, &stream);
                     }
                     let picture = picture.get_untracked();
-                    cut::end(ctx, tools, line, &picture);
+                    cut::end(player, overlays, line, &picture);
                 }
             }
             on:pointercancel=move |_| {
@@ -182,15 +183,15 @@ pub(crate) fn Stage(
                 line.set(None);
             }
             on:keydown=on_key
-            on:pointerover=move |event| ctx.send(PlayerCommand::Hover(hit(&event).map(|(entity, _)| entity)))
-            on:pointerleave=move |_| ctx.send(PlayerCommand::Hover(None))
+            on:pointerover=move |event| player.dispatch(PlayerCommand::Hover(hit(&event).map(|(entity, _)| entity)))
+            on:pointerleave=move |_| player.dispatch(PlayerCommand::Hover(None))
             on:focusin=move |event| {
                 if let Some((entity, element)) = hit(&event) {
                     here.set(element.get_attribute("data-entity").unwrap_or_default());
-                    ctx.send(PlayerCommand::Hover(Some(entity)));
+                    player.dispatch(PlayerCommand::Hover(Some(entity)));
                 }
             }
-            on:focusout=move |_| ctx.send(PlayerCommand::Hover(None))
+            on:focusout=move |_| player.dispatch(PlayerCommand::Hover(None))
         >
             <defs>
                 <pattern id="grid" width="28" height="28" patternUnits="userSpaceOnUse">
@@ -202,16 +203,16 @@ pub(crate) fn Stage(
             </defs>
             <rect class="stage__grid" x="0" y="0" width="100%" height="100%" fill="url(#grid)"></rect>
             <Drawing shapes=move || picture.with(|p| topology::topology(p, &tab_stop(p, &here.get()), &over()))/>
-            {reactive_view(move || {
+            {move || {
                 let (a, b) = line.get()?;
                 let d = format!("M{} {}L{} {}", px(a.x), px(a.y), px(b.x), px(b.y));
                 let copies = pressed.with_value(Option::is_some);
                 Some(view! { <path class="stage__cut" class:copy=copies d=d></path> })
-            })}
+            }}
             <g aria-hidden="true">
-                <Drawing class="motion" shapes=move || ctx.frame.with(|frame| motion::motion(&frame.motion))/>
+                <Drawing class="motion" shapes=move || player.model.with(|model| motion::motion(&model.motion))/>
             </g>
-            <StageTuner/>
+            <StageLinkSliders/>
         </svg>
     }
 }

@@ -7,12 +7,11 @@ use crate::view::PlayerCommand;
 use crate::view::base::format::rounded;
 
 use super::Stage;
-use crate::app::actions::context_menu::Menu;
-use crate::app::actions::faults::CutNote;
+use crate::app::actions::context_menu::ContextMenu;
+use crate::app::actions::faults::CutHint;
 use crate::app::actions::form::ActionForm;
-use crate::app::actions::present::Leave;
-use crate::app::erased::{Memo, on_click, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::actions::present::LeaveButton;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
 /// The stage and its notices.
@@ -23,51 +22,51 @@ pub(crate) fn PlayArea(
     /// True if it accepts dropped files.
     files: bool,
     /// An error of the page itself.
-    trouble: RwSignal<Option<String>>,
+    error: RwSignal<Option<String>>,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let notice = Memo::new(move |_| ctx.frame.read().notice.clone());
-    let busy = Memo::new(move |_| ctx.frame.read().transport.busy.clone());
-    let passing = Memo::new(move |_| ctx.frame.read().film.as_ref()?.passing.clone());
+    let player = expect_context::<PlayerHandle>();
+    let notice = Memo::new(move |_| player.model.read().notice.clone());
+    let busy = Memo::new(move |_| player.model.read().transport.busy.clone());
+    let passing = Memo::new(move |_| player.model.read().film.as_ref()?.passing.clone());
     view! {
         <div class="stage" id="stage" tabindex="-1" node_ref=stage>
             <Stage files=files/>
-            <CutNote/>
-            <Menu/>
+            <CutHint/>
+            <ContextMenu/>
             <ActionForm/>
-            <Leave/>
+            <LeaveButton/>
             <div class="notices" role="alert" data-testid="notice">
-                {reactive_view(move || trouble.get().map(|text| note(text, move || trouble.set(None))))}
-                {reactive_view(move || {
-                    notice.get().map(|text| note(text, move || ctx.send(PlayerCommand::DismissNotice)))
-                })}
+                {move || error.get().map(|text| note(text, move || error.set(None)))}
+                {move || {
+                    notice.get().map(|text| note(text, move || player.dispatch(PlayerCommand::DismissNotice)))
+                }}
             </div>
-            {reactive_view(move || {
+            {move || {
                 passing
                     .get()
                     .map(|time| view! { <p class="passing" data-testid="passing">{Icon::Skip.view()}{time}</p> })
-            })}
-            {reactive_view(move || {
+            }}
+            {move || {
                 busy.get()
                     .map(|busy| {
                         view! {
                             <p class="busy" role="status">
                                 <span>{busy.what}</span>
                                 <progress max="1" value=busy.done.map(|done| rounded(done, 3).to_string())></progress>
-                                <button type="button" class="btn" on:click=on_click(move |_| ctx.send(PlayerCommand::Cancel))>"Stop"</button>
+                                <button type="button" class="btn" on:click=move |_| player.dispatch(PlayerCommand::Cancel)>"Stop"</button>
                             </p>
                         }
                     })
-            })}
+            }}
         </div>
     }
 }
 
-fn note(text: String, dismiss: impl Fn() + 'static) -> AnyView {
+fn note(text: String, dismiss: impl Fn() + 'static) -> impl IntoView {
     view! {
         <p class="notice">
             <span>{text}</span>
-            <button type="button" class="btn ghost" on:click=on_click(move |_| dismiss())>"Dismiss"</button>
+            <button type="button" class="btn ghost" on:click=move |_| dismiss()>"Dismiss"</button>
         </p>
     }
 }

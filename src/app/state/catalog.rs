@@ -10,10 +10,9 @@ use crate::lesson::Lesson;
 use crate::lesson::index::{self, Entry};
 use crate::lesson::link::Link;
 
-use super::handle::Ctx;
+use super::handle::PlayerHandle;
 use super::progress::{self, Progress};
 use crate::app::browser::visibility::each_time_hidden;
-use crate::app::erased::{on_click, reactive_view, view};
 use crate::app::widgets::dialog::Dialog;
 
 /// The folder of the lessons, beside the page.
@@ -37,7 +36,11 @@ async fn fetch(file: &str) -> Result<String, String> {
 
 /// Fetches a lesson and begins it, or resumes it: after a reload as it was, else at the place of a shared
 /// session.
-pub(crate) async fn begin(ctx: Ctx, file: &str, link: Option<Link>) -> Result<(), String> {
+pub(crate) async fn begin(
+    player: PlayerHandle,
+    file: &str,
+    link: Option<Link>,
+) -> Result<(), String> {
     if !index::is_file_name(file) {
         return Err(format!(
             "{file:?} is no lesson: a name such as 1-everything-is-a-stream.md is."
@@ -47,12 +50,12 @@ pub(crate) async fn begin(ctx: Ctx, file: &str, link: Option<Link>) -> Result<()
     let lesson = Lesson::parse(file, &text).map_err(|why| format!("{why}."))?;
     let lesson = Arc::new(lesson);
     let begun = match link {
-        _ if ctx.reopen_lesson(&lesson) => Ok(()),
-        Some(link) => ctx.resume_lesson(lesson, &link),
-        None => ctx.begin_lesson(lesson),
+        _ if player.reopen_lesson(&lesson) => Ok(()),
+        Some(link) => player.resume_lesson(lesson, &link),
+        None => player.begin_lesson(lesson),
     };
     let key = progress::key_here();
-    each_time_hidden(move || ctx.keep_lesson(&key));
+    each_time_hidden(move || player.keep_lesson(&key));
     begun.map_err(|why| format!("{file}: {why}."))
 }
 
@@ -88,7 +91,7 @@ pub(crate) fn address(file: &str) -> String {
 
 /// The button that starts the first lesson, or continues where the learner stopped.
 #[component]
-pub(crate) fn GoOn() -> impl IntoView {
+pub(crate) fn ContinueButton() -> impl IntoView {
     let next = RwSignal::new(None::<Entry>);
     if progress::is_any() {
         leptos::task::spawn_local(async move {
@@ -102,7 +105,7 @@ pub(crate) fn GoOn() -> impl IntoView {
             let _ = next.try_set(all.into_iter().nth(place));
         });
     }
-    reactive_view(move || {
+    move || {
         let (text, stem) = match next.get() {
             Some(entry) => {
                 let stem = entry.file.trim_end_matches(".md").to_owned();
@@ -113,7 +116,7 @@ pub(crate) fn GoOn() -> impl IntoView {
             }
         };
         view! { <a class="btn pri" href=format!("?lesson={stem}")>{text}</a> }
-    })
+    }
 }
 
 /// The lessons as cards with links. A card shows the lesson's streams with the most messages they have.
@@ -128,23 +131,23 @@ pub(crate) fn LessonCards() -> impl IntoView {
     };
     load();
     view! {
-        {reactive_view(move || match list.get() {
-            None => view! { <p class="quiet cards__room" role="status">"Loading…"</p> },
+        {move || match list.get() {
+            None => view! { <p class="quiet cards__room" role="status">"Loading…"</p> }.into_any(),
             Some(Err(why)) => view! {
                 <p class="lessons__trouble" role="alert">{why}</p>
-                <button type="button" class="btn" on:click=on_click(move |_| load())>"Try again"</button>
-            },
-            Some(Ok(entries)) => groups(entries),
-        })}
-        {reactive_view(move || {
+                <button type="button" class="btn" on:click=move |_| load()>"Try again"</button>
+            }.into_any(),
+            Some(Ok(entries)) => groups(entries).into_any(),
+        }}
+        {move || {
             let clear = move |_| {
                 progress::forget();
                 load();
             };
             // Checked again when the list is loaded.
             let any = list.get().is_some_and(|list| list.is_ok()) && progress::is_any();
-            any.then(|| view! { <button type="button" class="btn ghost cards__clear" on:click=on_click(clear)>"Clear my progress"</button> })
-        })}
+            any.then(|| view! { <button type="button" class="btn ghost cards__clear" on:click=clear>"Clear my progress"</button> })
+        }}
     }
 }
 
@@ -157,12 +160,12 @@ const GROUPS: [(&str, &str); 4] = [
 ];
 
 /// Returns the cards, grouped by subject.
-fn groups(entries: Vec<Entry>) -> AnyView {
+fn groups(entries: Vec<Entry>) -> impl IntoView {
     let about = |entry: &Entry| {
         let has = |kind: &str| entry.tapes.iter().any(|tape| tape.starts_with(kind));
         GROUPS.iter().rposition(|(kind, _)| has(kind)).unwrap_or(0)
     };
-    let mut groups: [Vec<AnyView>; 4] = Default::default();
+    let mut groups: [Vec<_>; 4] = Default::default();
     let mut reached = 0;
     for entry in entries {
         // The order of the course counts: a lesson after one on mirrors is in the same group.
@@ -171,7 +174,7 @@ fn groups(entries: Vec<Entry>) -> AnyView {
             group.push(card(entry));
         }
     }
-    let group = |(cards, (_, name)): (Vec<AnyView>, (&str, &'static str))| {
+    let group = |(cards, (_, name)): (Vec<_>, (&str, &'static str))| {
         (!cards.is_empty()).then(|| {
             view! {
                 <h3 class="cards__about">{name}</h3>
@@ -179,10 +182,10 @@ fn groups(entries: Vec<Entry>) -> AnyView {
             }
         })
     };
-    groups.into_iter().zip(GROUPS).map(group).collect_view().into_any()
+    groups.into_iter().zip(GROUPS).map(group).collect_view()
 }
 
-fn card(entry: Entry) -> AnyView {
+fn card(entry: Entry) -> impl IntoView {
     let progress = progress::progress(entry.order);
     let done = progress == Some(Progress::Done);
     let so_far = match progress {
@@ -193,18 +196,18 @@ fn card(entry: Entry) -> AnyView {
     let title = format!("{}. {}", entry.order, entry.title);
     let below = format!("{so_far}{} min", entry.minutes);
     let class = if done { "card done" } else { "card" };
-    linked(Entry { title, ..entry }, class, "", Some(below))
+    link_card(Entry { title, ..entry }, class, "", Some(below))
 }
 
 /// Returns a card that opens a lesson, with options of the address.
-pub(crate) fn linked(
+pub(crate) fn link_card(
     entry: Entry,
     class: &'static str,
     options: &str,
     below: Option<String>,
-) -> AnyView {
+) -> impl IntoView + use<> {
     let stem = entry.file.trim_end_matches(".md");
-    let tapes: Vec<AnyView> = entry.tapes.iter().map(|tape| tape_art(tape)).collect();
+    let tapes: Vec<_> = entry.tapes.iter().map(|tape| tape_art(tape)).collect();
     view! {
         <li>
             <a class=class href=format!("?lesson={stem}{options}")>
@@ -218,7 +221,7 @@ pub(crate) fn linked(
 }
 
 /// Draws a tape: its kind, a space, and a sign for each cell.
-fn tape_art(tape: &str) -> AnyView {
+fn tape_art(tape: &str) -> impl IntoView + use<> {
     let (kind, cells) = tape.split_once(' ').unwrap_or(("", tape));
     let cells = cells.chars().map(|cell| view! { <i class:gap=cell != '#'></i> }).collect_view();
     view! { <span class=format!("card__tape {kind}")>{cells}</span> }
@@ -226,13 +229,13 @@ fn tape_art(tape: &str) -> AnyView {
 
 /// The dialog with all lessons.
 #[component]
-pub(crate) fn Lessons(
+pub(crate) fn LessonsDialog(
     /// True if it is shown.
     open: RwSignal<bool>,
 ) -> impl IntoView {
     view! {
         <Dialog open id="lessons-title" title="Lessons" class="help lessons">
-            {reactive_view(move || open.get().then(|| view! { <LessonCards/> }))}
+            {move || open.get().then(|| view! { <LessonCards/> })}
         </Dialog>
     }
 }

@@ -21,10 +21,10 @@ use crate::view::{Entity, Frame, Player, PlayerCommand};
 use crate::world::scenes::{self, Scene};
 use crate::world::{Input, Topology, TopologyError, World};
 
-use super::initial_world::{Opening, tell_what_differs};
+use super::initial_world::{InitialWorld, show_differences};
 use super::progress::{self, Progress};
 use super::session::Kept;
-use crate::app::browser::url_options::{Options, presented};
+use crate::app::browser::url_options::{UrlOptions, presented};
 
 /// The pause between two slices of background work, in milliseconds, so that the page stays responsive.
 const PREPARE_EVERY_MS: u32 = 25;
@@ -49,11 +49,11 @@ struct Engine {
 
 /// A handle to the engine, for every component.
 #[derive(Clone, Copy)]
-pub(crate) struct Ctx {
+pub(crate) struct PlayerHandle {
     /// The frame to draw.
-    pub(crate) frame: RwSignal<Arc<Frame>>,
+    pub(crate) model: RwSignal<Arc<Frame>>,
     /// The number of changes of the console's output.
-    pub(crate) console: RwSignal<u64>,
+    pub(crate) console_version: RwSignal<u64>,
     /// True if motion is reduced.
     pub(crate) reduced_motion: RwSignal<bool>,
     /// The place of the language of all code in [`crate::samples::Language::ALL`].
@@ -61,34 +61,34 @@ pub(crate) struct Ctx {
     /// True in the mode for talks.
     pub(crate) presenting: RwSignal<bool>,
     /// True if that mode has asked for the full screen.
-    pub(crate) filled: RwSignal<bool>,
+    pub(crate) asked_for_fullscreen: RwSignal<bool>,
     /// A command that was started elsewhere on the page, to be completed in the console.
     pub(crate) prompt: RwSignal<Option<String>>,
     /// True if the console's output is shown.
-    pub(crate) output: RwSignal<bool>,
+    pub(crate) console_open: RwSignal<bool>,
     /// Files that were dropped on a store on the stage, for the panel of that store.
-    pub(crate) dropped: RwSignal<Option<(Entity, web_sys::FileList)>, LocalStorage>,
+    pub(crate) dropped_files: RwSignal<Option<(Entity, web_sys::FileList)>, LocalStorage>,
     engine: StoredValue<Engine, LocalStorage>,
 }
 
-impl Ctx {
+impl PlayerHandle {
     /// Opens the scene or session in the page's address.
-    pub(crate) fn new(options: &Options, reduced_motion: bool) -> Result<Self, TopologyError> {
-        let Opening { mut player, scene, panels } = Opening::new(options)?;
+    pub(crate) fn new(options: &UrlOptions, reduced_motion: bool) -> Result<Self, TopologyError> {
+        let InitialWorld { mut player, scene, panels } = InitialWorld::new(options)?;
         player.command(PlayerCommand::SetReducedMotion(reduced_motion));
-        let frame = RwSignal::new(Arc::new(player.frame()));
+        let model = RwSignal::new(Arc::new(player.frame()));
         let (last_ms, looping, preparing) = (None, false, false);
         let engine = Engine { scene, player, last_ms, looping, preparing, panels };
         Ok(Self {
-            frame,
-            console: RwSignal::new(0),
+            model,
+            console_version: RwSignal::new(0),
             reduced_motion: RwSignal::new(reduced_motion),
             language: RwSignal::new(super::language::remembered()),
             presenting: RwSignal::new(presented().unwrap_or(options.present)),
-            filled: RwSignal::new(false),
+            asked_for_fullscreen: RwSignal::new(false),
             prompt: RwSignal::new(None),
-            output: RwSignal::new(false),
-            dropped: RwSignal::new_local(None),
+            console_open: RwSignal::new(false),
+            dropped_files: RwSignal::new_local(None),
             engine: StoredValue::new_local(engine),
         })
     }
@@ -144,11 +144,11 @@ impl Ctx {
                         .to_owned(),
                 );
             });
-            self.publish();
+            self.refresh();
             return Ok(());
         }
         let mut player = Player::resume(lesson, place, &link.inputs(), link.position)?;
-        tell_what_differs(link, &mut player);
+        show_differences(link, &mut player);
         self.show_lesson(scene, player);
         Ok(())
     }
@@ -160,7 +160,7 @@ impl Ctx {
             engine.scene = scene;
             engine.player = player;
         });
-        self.publish();
+        self.refresh();
     }
 
     /// Returns the panels that were open in the session that this browser kept: a `1` for each.
@@ -189,7 +189,7 @@ impl Ctx {
     }
 
     /// Begins the scene again; nothing of the session is left.
-    pub(crate) fn start_afresh(self) {
+    pub(crate) fn restart(self) {
         let link = self.engine.with_value(|engine| engine.link(engine.player.world()));
         if let Ok(world) = link.world() {
             self.show_lesson(link.scene, Player::new(world));
@@ -197,7 +197,7 @@ impl Ctx {
     }
 
     /// Returns the conditions to run to that make sense for the selected thing.
-    pub(crate) fn untils(self) -> Vec<run_until::Suggestion> {
+    pub(crate) fn run_until_suggestions(self) -> Vec<run_until::Suggestion> {
         self.engine.with_value(|engine| {
             run_until::suggestions(engine.player.world(), engine.player.view.selection.as_ref())
         })
@@ -209,7 +209,7 @@ impl Ctx {
     }
 
     /// Returns the text of a link to the current moment.
-    pub(crate) fn link(self) -> String {
+    pub(crate) fn share_link(self) -> String {
         self.engine.with_value(|engine| {
             let playback = &engine.player.playback;
             let timeline = &playback.timeline;
@@ -220,7 +220,7 @@ impl Ctx {
 
     /// Returns the text of a link to the beginning of this branch, with everything that follows; none in a
     /// lesson, which has an address of its own.
-    pub(crate) fn whole_link(self) -> Option<String> {
+    pub(crate) fn talk_link(self) -> Option<String> {
         self.engine.with_value(|engine| {
             let (timeline, lesson) =
                 (&engine.player.playback.timeline, &engine.player.playback.lesson);
@@ -231,31 +231,31 @@ impl Ctx {
     }
 
     /// Gives the player a command.
-    pub(crate) fn send(self, command: PlayerCommand) {
+    pub(crate) fn dispatch(self, command: PlayerCommand) {
         self.engine.update_value(|engine| {
             engine.player.command(command);
         });
-        self.publish();
+        self.refresh();
     }
 
     /// Gives the world an input.
-    pub(crate) fn act(self, input: Input) {
-        self.send(PlayerCommand::Act(input));
+    pub(crate) fn apply_input(self, input: Input) {
+        self.dispatch(PlayerCommand::Act(input));
     }
 
     /// Returns the selected thing, without subscribing to changes.
     pub(crate) fn selection(self) -> Option<Entity> {
-        self.frame.with_untracked(|frame| frame.selection.clone())
+        self.model.with_untracked(|model| model.selection.clone())
     }
 
     /// Returns the input that changes the latency of the selected link by one step: down if `less`, else up.
-    pub(crate) fn nearer(self, less: bool) -> Option<Input> {
-        self.frame.with_untracked(|frame| frame.tuner.as_ref()?.step(less))
+    pub(crate) fn latency_step(self, less: bool) -> Option<Input> {
+        self.model.with_untracked(|model| model.tuner.as_ref()?.step(less))
     }
 
     /// Selects something.
     pub(crate) fn select(self, entity: Option<Entity>) {
-        self.send(PlayerCommand::Select(entity));
+        self.dispatch(PlayerCommand::Select(entity));
     }
 
     /// Selects the newest stream of this name.
@@ -290,27 +290,27 @@ impl Ctx {
     }
 
     /// Makes a file available to console commands.
-    pub(crate) fn offer(self, file: Arc<File>) {
+    pub(crate) fn add_file(self, file: Arc<File>) {
         self.engine.update_value(|engine| engine.player.playback.timeline.offer(&file));
     }
 
     /// Makes a client do something, and returns the number of that operation.
-    pub(crate) fn operate(self, client: ProcId, input: Input) -> Option<OpId> {
+    pub(crate) fn start_operation(self, client: ProcId, input: Input) -> Option<OpId> {
         let next = self
             .engine
             .with_value(|engine| engine.player.world().client(client).map(Client::next_op));
-        self.act(input);
+        self.apply_input(input);
         next
     }
 
     /// Returns the result of a client's download, once it has ended.
-    pub(crate) fn got(self, client: ProcId, op: OpId) -> Option<files::Got> {
+    pub(crate) fn download_result(self, client: ProcId, op: OpId) -> Option<files::Got> {
         self.engine.with_value(|engine| files::got(engine.player.world(), client, op))
     }
 
     /// Returns the object that was downloaded by the console line typed at this position: its name and its
     /// chunks.
-    pub(crate) fn got_by(self, position: u64) -> Option<(String, Vec<Bytes>)> {
+    pub(crate) fn download_of_line(self, position: u64) -> Option<(String, Vec<Bytes>)> {
         self.engine.with_value(|engine| {
             let got = engine.player.playback.timeline.got_by(position)?;
             Some((got.info.name.clone(), got.chunks.clone()))
@@ -318,23 +318,23 @@ impl Ctx {
     }
 
     /// Runs a line of the console.
-    pub(crate) fn enter(self, line: &str) {
+    pub(crate) fn enter_line(self, line: &str) {
         self.engine.update_value(|engine| {
             if let Some(topology) = engine.player.enter(line) {
                 engine.leave_for(topology);
             }
         });
-        self.publish();
+        self.refresh();
     }
 
     /// Runs a line that was not typed, and shows the console with it.
-    pub(crate) fn run(self, line: &str) {
-        self.output.set(true);
-        self.enter(line);
+    pub(crate) fn run_line(self, line: &str) {
+        self.console_open.set(true);
+        self.enter_line(line);
     }
 
     /// Returns the actions that a thing offers, with their labels.
-    pub(crate) fn offers(self, entity: &Entity) -> Vec<(String, Offer)> {
+    pub(crate) fn menu_actions(self, entity: &Entity) -> Vec<(String, Offer)> {
         self.engine.with_value(|engine| {
             let player = &engine.player;
             table::offers(player.world(), entity, player.playback.timeline.console_client())
@@ -365,14 +365,14 @@ impl Ctx {
 
     /// Returns the output of every console line with this text at this moment, oldest first.
     pub(crate) fn outputs(self, line: &str) -> Vec<Output> {
-        let printed = self.printed().into_iter();
+        let printed = self.console_lines().into_iter();
         printed.filter(|(entry, _)| entry.line == line).map(|(_, output)| output).collect()
     }
 
     /// Interrupts the console's latest line.
     pub(crate) fn interrupt(self) {
         self.engine.update_value(|engine| engine.player.interrupt());
-        self.publish();
+        self.refresh();
     }
 
     /// Returns the completions of a console line: the start of the word, the options, and their common
@@ -391,7 +391,7 @@ impl Ctx {
     }
 
     /// Returns whether this is the client at whose console lines are typed.
-    pub(crate) fn is_typist(self, entity: &Entity) -> bool {
+    pub(crate) fn is_console_client(self, entity: &Entity) -> bool {
         let Entity::App(process) = entity else { return false };
         self.engine.with_value(|engine| {
             engine.player.world().name(*process) == engine.player.playback.timeline.console_client()
@@ -407,22 +407,22 @@ impl Ctx {
     }
 
     /// Returns the console's lines with their output at this moment.
-    pub(crate) fn printed(self) -> Vec<(Entry, Output)> {
+    pub(crate) fn console_lines(self) -> Vec<(Entry, Output)> {
         self.engine.with_value(|engine| engine.player.printed())
     }
 
     /// Publishes the player's state, and starts the animation loop if there is something to play.
-    fn publish(self) {
+    fn refresh(self) {
         let mut start = false;
         self.engine.update_value(|engine| {
-            self.frame.set(Arc::new(engine.player.frame()));
+            self.model.set(Arc::new(engine.player.frame()));
             if engine.player.is_active() && !engine.looping {
                 engine.looping = true;
                 engine.last_ms = None;
                 start = true;
             }
         });
-        self.console.update(|count| *count += 1);
+        self.console_version.update(|count| *count += 1);
         if start {
             request_animation_frame(move || self.tick());
         }
@@ -442,7 +442,7 @@ impl Ctx {
         });
         // The lesson has moved to its own cluster.
         if changed {
-            self.publish();
+            self.refresh();
         }
         if more {
             Timeout::new(PREPARE_EVERY_MS, move || self.prepare(true)).forget();
@@ -459,9 +459,9 @@ impl Ctx {
             engine.player.tick(gap.clamp(0.0, LONGEST_GAP_MS));
             more = engine.player.is_active();
             engine.looping = more;
-            self.frame.set(Arc::new(engine.player.frame()));
+            self.model.set(Arc::new(engine.player.frame()));
         });
-        self.console.update(|count| *count += 1);
+        self.console_version.update(|count| *count += 1);
         if more {
             request_animation_frame(move || self.tick());
         }

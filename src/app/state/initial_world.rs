@@ -6,10 +6,10 @@ use crate::view::{Player, is_talk};
 use crate::world::{TopologyError, World, scenes};
 
 use super::session::Kept;
-use crate::app::browser::url_options::Options;
+use crate::app::browser::url_options::UrlOptions;
 
 /// A player at its first moment.
-pub(crate) struct Opening {
+pub(crate) struct InitialWorld {
     /// The player. If the address is invalid, its notice says why.
     pub(crate) player: Player,
     /// The scene in which it begins.
@@ -18,25 +18,25 @@ pub(crate) struct Opening {
     pub(crate) panels: String,
 }
 
-impl Opening {
+impl InitialWorld {
     /// Opens the session that this browser kept, or the scene or session in the address.
-    pub(crate) fn new(options: &Options) -> Result<Self, TopologyError> {
+    pub(crate) fn new(options: &UrlOptions) -> Result<Self, TopologyError> {
         let kept = Kept::find(options);
-        if let Some(opening) = kept.as_deref().and_then(|text| Self::restored(text, options)) {
-            return Ok(opening);
+        if let Some(initial) = kept.as_deref().and_then(|text| Self::restored(text, options)) {
+            return Ok(initial);
         }
-        let mut opening = Self::addressed(options)?;
+        let mut initial = Self::addressed(options)?;
         if kept.is_some() {
-            opening.player.tell("Your last session cannot be restored.".to_owned());
+            initial.player.tell("Your last session cannot be restored.".to_owned());
         }
-        Ok(opening)
+        Ok(initial)
     }
 
     /// Opens the scene or session in the address; if that is impossible, the first scene with a notice.
-    fn addressed(options: &Options) -> Result<Self, TopologyError> {
+    fn addressed(options: &UrlOptions) -> Result<Self, TopologyError> {
         if let Some(text) = &options.state {
             return match shared(text) {
-                Ok(opening) => Ok(opening),
+                Ok(initial) => Ok(initial),
                 Err(error) => Self::default_with(format!("The link cannot be opened: {error}.")),
             };
         }
@@ -56,42 +56,42 @@ impl Opening {
     }
 
     /// Opens the session that this browser kept, if its world still exists.
-    fn restored(text: &str, options: &Options) -> Option<Self> {
+    fn restored(text: &str, options: &UrlOptions) -> Option<Self> {
         let Kept { link, position, panels, selection } = Kept::read(text)?;
         // After a reload, a talk is still one.
         let shared = options.state.as_deref().and_then(|text| Link::decode(text).ok());
         let talk = shared.is_some_and(|link| is_talk(&link.inputs(), link.position));
         let mut player = Player::restore(&link, position, talk).ok()?;
         player.view.selection = selection;
-        tell_of_files(&link, &mut player);
+        show_missing_files(&link, &mut player);
         Some(Self { player, scene: link.scene, panels })
     }
 
     fn default_with(notice: String) -> Result<Self, TopologyError> {
-        let mut opening = Self::named(scenes::ALL[0].name)?;
-        opening.player.tell(notice);
-        Ok(opening)
+        let mut initial = Self::named(scenes::ALL[0].name)?;
+        initial.player.tell(notice);
+        Ok(initial)
     }
 }
 
 /// Opens the session of a share link.
-fn shared(text: &str) -> Result<Opening, LinkError> {
+fn shared(text: &str) -> Result<InitialWorld, LinkError> {
     let link = Link::decode(text)?;
     let mut player = Player::replay(link.world()?, &link.inputs(), Some(link.position));
-    tell_what_differs(&link, &mut player);
-    Ok(Opening { player, scene: link.scene, panels: String::new() })
+    show_differences(&link, &mut player);
+    Ok(InitialWorld { player, scene: link.scene, panels: String::new() })
 }
 
 /// Shows a notice if a shared session differs from the original.
-pub(crate) fn tell_what_differs(link: &Link, player: &mut Player) {
-    tell_of_files(link, player);
+pub(crate) fn show_differences(link: &Link, player: &mut Player) {
+    show_missing_files(link, player);
     player.compare(link);
 }
 
 /// Shows a notice that names the user's own files in a session, which a link does not contain.
-fn tell_of_files(link: &Link, player: &mut Player) {
+fn show_missing_files(link: &Link, player: &mut Player) {
     let inputs = link.inputs();
-    if let Some(told) = files::missing(inputs.iter().map(|logged| &logged.input)) {
-        player.tell(told);
+    if let Some(notice) = files::missing(inputs.iter().map(|logged| &logged.input)) {
+        player.tell(notice);
     }
 }

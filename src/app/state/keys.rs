@@ -46,9 +46,9 @@ pub(crate) struct Binding {
     /// True if shift is held.
     pub(crate) shift: bool,
     /// Its name for people.
-    pub(crate) written: &'static str,
+    pub(crate) label: &'static str,
     /// The action in words.
-    pub(crate) does: &'static str,
+    pub(crate) description: &'static str,
     /// The action.
     pub(crate) action: KeyAction,
 }
@@ -56,11 +56,11 @@ pub(crate) struct Binding {
 const fn key(
     key: &'static str,
     shift: bool,
-    written: &'static str,
-    does: &'static str,
+    label: &'static str,
+    description: &'static str,
     action: KeyAction,
 ) -> Binding {
-    Binding { key, shift, written, does, action }
+    Binding { key, shift, label, description, action }
 }
 
 /// All keys.

@@ -8,11 +8,11 @@ use crate::view::Entity;
 use crate::view::actions::table::Offer;
 use crate::world::Input;
 
-use super::handle::Ctx;
+use super::handle::PlayerHandle;
 
 /// The open menu and form, and the cut that is being drawn.
 #[derive(Clone, Copy)]
-pub(crate) struct Tools {
+pub(crate) struct Overlays {
     /// True while a cut is being drawn over the stage.
     pub(crate) cutting: RwSignal<bool>,
     /// True if traffic is dropped silently, not cut with a TCP reset.
@@ -23,7 +23,7 @@ pub(crate) struct Tools {
     pub(crate) form: RwSignal<Option<Form>>,
 }
 
-impl Tools {
+impl Overlays {
     /// Creates the state without a menu, a form or a cut.
     pub(crate) fn new() -> Self {
         let (cutting, silent) = (RwSignal::new(false), RwSignal::new(false));
@@ -34,29 +34,29 @@ impl Tools {
     pub(crate) fn close_menu(self) {
         if self.menu.get_untracked().is_some() {
             self.menu.set(None);
-            back_to_stage();
+            focus_stage();
         }
     }
 
     /// Gives the world the input that was chosen in the menu.
-    pub(crate) fn choose(self, ctx: Ctx, input: Input) {
+    pub(crate) fn apply_input(self, player: PlayerHandle, input: Input) {
         self.close_menu();
-        ctx.act(input);
+        player.apply_input(input);
     }
 
     /// Does what a thing offers: at once, or once its form is filled in.
-    pub(crate) fn take(self, ctx: Ctx, offer: Offer, entity: &Entity) {
+    pub(crate) fn start_action(self, player: PlayerHandle, offer: Offer, entity: &Entity) {
         self.close_menu();
-        match ctx.form(offer, entity) {
+        match player.form(offer, entity) {
             Some(form) if form.asks() => self.form.set(Some(form)),
-            Some(form) => ctx.run(&form.line()),
+            Some(form) => player.run_line(&form.line()),
             None => {}
         }
     }
 }
 
 /// Returns the focus to the stage.
-pub(crate) fn back_to_stage() {
+pub(crate) fn focus_stage() {
     let stop = document().query_selector(".stage__svg [data-stop][tabindex=\"0\"]").ok().flatten();
     if let Some(stop) = stop.and_then(|stop| stop.dyn_into::<web_sys::SvgElement>().ok()) {
         let _ = stop.focus();

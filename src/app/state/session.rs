@@ -9,7 +9,7 @@ use crate::view::Entity;
 use super::progress::is_again;
 use crate::app::browser::entity_id::{entity_of, id_of};
 use crate::app::browser::theme::storage;
-use crate::app::browser::url_options::{Options, is_framed};
+use crate::app::browser::url_options::{UrlOptions, is_framed};
 
 /// Its key in the storages of the browser.
 const KEY: &str = "windtunnel.session";
@@ -29,7 +29,7 @@ pub(crate) struct Kept {
 impl Kept {
     /// Returns the text of the session to show at this address: after a reload that of the tab, and if the
     /// address says so the last one of any tab.
-    pub(crate) fn find(options: &Options) -> Option<String> {
+    pub(crate) fn find(options: &UrlOptions) -> Option<String> {
         if is_framed() || options.embed || options.lesson.is_some() {
             return None;
         }

@@ -8,8 +8,7 @@ use wasm_bindgen::prelude::Closure;
 
 use crate::view::{LayoutHints, PlayerCommand};
 
-use super::handle::Ctx;
-use crate::app::erased::{Memo, effect};
+use super::handle::PlayerHandle;
 
 /// The size that a cluster needs in a lesson or a talk; on a larger stage, everything is drawn larger.
 const LESSON: (f64, f64) = (640.0, 440.0);
@@ -42,7 +41,7 @@ pub(crate) fn is_phone() -> bool {
 }
 
 /// Gives the player the size of stage and diagram, now and whenever it changes.
-pub(crate) fn watch(ctx: Ctx, stage: NodeRef<Div>, diagram: NodeRef<Div>) {
+pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<Div>) {
     let told = StoredValue::new_local(None::<LayoutHints>);
     let tell = move || {
         let Some(stage) = stage.get_untracked() else { return };
@@ -59,28 +58,28 @@ pub(crate) fn watch(ctx: Ctx, stage: NodeRef<Div>, diagram: NodeRef<Div>) {
             hints.diagram_width = f64::from(diagram.client_width());
             hints.diagram_height = f64::from(diagram.client_height());
         }
-        let larger = larger(ctx, hints);
+        let larger = larger(player, hints);
         hints.width /= larger;
         hints.height /= larger;
         // In lessons, only the stage is larger.
-        if ctx.presenting.get_untracked() || untrack(|| clusters(ctx)).is_none() {
+        if player.presenting.get_untracked() || untrack(|| clusters(player)).is_none() {
             hints.diagram_width /= larger;
             hints.diagram_height /= larger;
         }
         if told.get_value() != Some(hints) {
             told.set_value(Some(hints));
-            ctx.send(PlayerCommand::SetHints(hints));
+            player.dispatch(PlayerCommand::SetHints(hints));
         }
     };
     // Another world may need another size.
-    let clusters = Memo::new(move |_| clusters(ctx));
-    effect(move |_| {
+    let clusters = Memo::new(move |_| clusters(player));
+    Effect::new(move |_| {
         clusters.get();
-        ctx.presenting.track();
+        player.presenting.track();
         request_animation_frame(tell);
     });
     let observer = StoredValue::new_local(None::<web_sys::ResizeObserver>);
-    effect(move |_| {
+    Effect::new(move |_| {
         let Some(element) = stage.get() else { return };
         let callback = Closure::<dyn FnMut()>::new(move || {
             // After the layout in which this was called, so that it cannot loop.
@@ -100,17 +99,17 @@ pub(crate) fn watch(ctx: Ctx, stage: NodeRef<Div>, diagram: NodeRef<Div>) {
 }
 
 /// Returns the number of clusters in a lesson; none in the sandbox.
-fn clusters(ctx: Ctx) -> Option<usize> {
-    let frame = ctx.frame.read();
-    frame.lesson.as_ref().map(|_| frame.stage.clusters.len())
+fn clusters(player: PlayerHandle) -> Option<usize> {
+    let model = player.model.read();
+    model.lesson.as_ref().map(|_| model.stage.clusters.len())
 }
 
 /// Returns the factor by which the stage is drawn larger than usual. Lessons have few things to show, and
 /// should be readable from the other side of a table; talks from the last row.
-fn larger(ctx: Ctx, room: LayoutHints) -> f64 {
-    let talk = ctx.presenting.get_untracked();
-    let lesson = untrack(|| clusters(ctx));
-    let clusters = ctx.frame.with_untracked(|frame| frame.stage.clusters.len());
+fn larger(player: PlayerHandle, room: LayoutHints) -> f64 {
+    let talk = player.presenting.get_untracked();
+    let lesson = untrack(|| clusters(player));
+    let clusters = player.model.with_untracked(|model| model.stage.clusters.len());
     let (across, down) = if clusters > 2 { (2.0, 2.0) } else { (clusters.max(1) as f64, 1.0) };
     let (width, height) = if talk || lesson.is_some() { LESSON } else { SANDBOX };
     let fits = (room.width / (width * across)).min(room.height / (height * down));

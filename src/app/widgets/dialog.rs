@@ -5,7 +5,6 @@ use leptos::html;
 use leptos::prelude::*;
 
 use super::icon::Icon;
-use crate::app::erased::{effect, on_click, reactive_attr, view};
 
 /// A dialog that keeps the focus while it is shown.
 #[component]
@@ -22,7 +21,7 @@ pub(crate) fn Dialog(
     children: Children,
 ) -> impl IntoView {
     let dialog = NodeRef::<html::Dialog>::new();
-    effect(move |_| {
+    Effect::new(move |_| {
         let Some(dialog) = dialog.get() else { return };
         if open.get() && !dialog.open() {
             let _ = dialog.show_modal();
@@ -34,7 +33,7 @@ pub(crate) fn Dialog(
         <dialog class=class node_ref=dialog aria-labelledby=id on:close=move |_| open.set(false)>
             <div class="help__head">
                 <h2 id=id>{title}</h2>
-                <button type="button" class="btn ghost" aria-label="Close" on:click=on_click(move |_| open.set(false))>
+                <button type="button" class="btn ghost" aria-label="Close" on:click=move |_| open.set(false)>
                     {Icon::Close.view()}
                 </button>
             </div>
@@ -44,12 +43,12 @@ pub(crate) fn Dialog(
 }
 
 /// Returns a checkbox with its label.
-pub(crate) fn check(value: RwSignal<bool>, label: &'static str) -> AnyView {
+pub(crate) fn checkbox(value: RwSignal<bool>, label: &'static str) -> impl IntoView {
     view! {
         <label class="check">
             <input
                 type="checkbox"
-                prop:checked=reactive_attr(move || value.get())
+                prop:checked=move || value.get()
                 on:change=move |event| value.set(event_target_checked(&event))
             />
             {label}

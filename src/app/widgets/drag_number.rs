@@ -7,14 +7,15 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::PointerEvent;
 
-use crate::app::erased::view;
-
 /// The distance of one step, in pixels.
 const STEP: i32 = 12;
 
 /// Wraps a number. While it is dragged, `turn` gets the number of steps since the drag began; in the end it
 /// gets the same number and true. That number is 0 if the pointer has returned.
-pub(crate) fn dragged(number: AnyView, turn: Box<dyn Fn(i32, bool)>) -> AnyView {
+pub(crate) fn drag_number(
+    number: impl IntoView + 'static,
+    turn: impl Fn(i32, bool) + 'static,
+) -> impl IntoView {
     // The place where the pointer was pressed, and the steps so far once it is a drag.
     let began = Cell::new(None::<(i32, Option<i32>)>);
     let on = Rc::new(move |event: PointerEvent| match began.get() {
@@ -39,9 +40,9 @@ pub(crate) fn dragged(number: AnyView, turn: Box<dyn Fn(i32, bool)>) -> AnyView 
             }
         }
     });
-    let on = || -> Box<dyn FnMut(PointerEvent)> {
-        let on = on.clone();
-        Box::new(move |event| on(event))
+    let on = || {
+        let on = Rc::clone(&on);
+        move |event| on(event)
     };
     view! {
         <span

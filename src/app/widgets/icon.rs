@@ -6,8 +6,6 @@ use crate::view::model::{ActionKind, AppIcon};
 use crate::world::FaultKind;
 use crate::world::faults::{CUT, PAUSE, POWER_CUT, STOP, WIN};
 
-use crate::app::erased::view;
-
 /// The words before the verb of a line.
 const GROUPS: &[&str] =
     &["stream", "consumer", "kv", "object", "cluster", "answer", "app", "server", "topology"];

@@ -1,7 +1,6 @@
 //! Panels that open above their button: the legend, the list of branches. Escape and a press anywhere else
 //! close them.
 
-use crate::app::erased::{effect, reactive_attr, view};
 use leptos::html::Details;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -36,7 +35,7 @@ pub(crate) fn Popover(
             let _ = button.focus();
         }
     };
-    effect(move |before: Option<()>| {
+    Effect::new(move |before: Option<()>| {
         done.track();
         if before.is_some() {
             close();
@@ -65,7 +64,7 @@ pub(crate) fn Popover(
                 }
             }
         >
-            <summary class="popover__button" aria-label=reactive_attr(move || name.get()) title=reactive_attr(move || name.get())>
+            <summary class="popover__button" aria-label=move || name.get() title=move || name.get()>
                 {button}
             </summary>
             <div class="popover__panel">{children()}</div>

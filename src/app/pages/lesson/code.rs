@@ -3,20 +3,19 @@
 
 use leptos::prelude::*;
 
-use super::{Opened, Shown};
-use crate::app::erased::{Memo, reactive_attr, view};
+use super::{CurrentLesson, LessonPanels};
 use crate::app::panels::code::{WIDE, calls, languages, listings};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// The code of this step.
 #[component]
 pub(super) fn CodePanel(
     /// The lesson.
-    lesson: Shown,
+    lesson: CurrentLesson,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let opened = expect_context::<Opened>();
-    let calls = calls(ctx);
+    let player = expect_context::<PlayerHandle>();
+    let opened = expect_context::<LessonPanels>();
+    let calls = calls(player);
     let codes = Memo::new(move |_| {
         let codes = lesson.get().map(|view| view.code.clone()).unwrap_or_default();
         if codes.is_empty() && opened.details.get() {
@@ -25,10 +24,10 @@ pub(super) fn CodePanel(
         codes
     });
     view! {
-        <section class="sheet code-card" aria-label="The calls as code" data-testid="code" hidden=reactive_attr(move || codes.with(Vec::is_empty))>
+        <section class="sheet code-card" aria-label="The calls as code" data-testid="code" hidden=move || codes.with(Vec::is_empty)>
             <p class="your-turn">"As code"</p>
-            {languages(ctx)}
-            {listings(ctx, codes, WIDE)}
+            {languages(player)}
+            {listings(player, codes, WIDE)}
         </section>
     }
 }

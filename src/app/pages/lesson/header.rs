@@ -5,42 +5,41 @@ use leptos::prelude::*;
 use crate::view::{LessonCommand, PlayerCommand};
 
 use super::super::header::{Brand, ThemeButton};
-use super::Shown;
-use crate::app::actions::present::Present;
+use super::CurrentLesson;
+use crate::app::actions::present::PresentButton;
 use crate::app::browser::theme::Theme;
-use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
 use crate::app::stage::legend;
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::state::panels::Panels;
 use crate::app::widgets::icon::Icon;
 use crate::app::widgets::popover::Popover;
 
 /// The header of a lesson on its own page.
 #[component]
-pub(super) fn Head(
+pub(super) fn LessonHeader(
     /// The lesson.
-    lesson: Shown,
+    lesson: CurrentLesson,
     /// The current theme.
     theme: RwSignal<Theme>,
     /// The dialogs.
     panels: Panels,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let reduced = ctx.reduced_motion;
+    let player = expect_context::<PlayerHandle>();
+    let reduced = player.reduced_motion;
     let toggle_motion = move |_| {
         reduced.update(|reduced| *reduced = !*reduced);
-        ctx.send(PlayerCommand::SetReducedMotion(reduced.get_untracked()));
+        player.dispatch(PlayerCommand::SetReducedMotion(reduced.get_untracked()));
     };
     // The menu closes after use. A dialog covers it, and closes it when it is closed by a click.
     let used = RwSignal::new(0);
-    effect(move |_| {
+    Effect::new(move |_| {
         reduced.track();
         theme.track();
         used.update(|n| *n += 1);
     });
     let open = |name: &'static str, class: &'static str, open: RwSignal<bool>| {
         view! {
-            <button type="button" class=class aria-haspopup="dialog" on:click=on_click(move |_| open.set(true))>{name}</button>
+            <button type="button" class=class aria-haspopup="dialog" on:click=move |_| open.set(true)>{name}</button>
         }
     };
     view! {
@@ -52,14 +51,14 @@ pub(super) fn Head(
             {open("Lessons", "btn ghost wide", panels.lessons)}
             // Another page, so the state of this one stays in the browser's history.
             <a class="btn ghost wide" href="?scene=one-order">"Sandbox"</a>
-            <Present/>
+            <PresentButton/>
             {open("Share", "btn ghost", panels.share)}
             <Popover class="more" button=Icon::More.view().into_any() name=Some("More".to_owned()) done=used>
                 <button
                     type="button"
                     class="btn ghost"
-                    aria-pressed=reactive_attr(move || reduced.get().to_string())
-                    on:click=on_click(toggle_motion)
+                    aria-pressed=move || reduced.get().to_string()
+                    on:click=toggle_motion
                 >
                     "Less motion"
                 </button>
@@ -73,37 +72,37 @@ pub(super) fn Head(
 
 /// The short header of an embedded lesson.
 #[component]
-pub(super) fn EmbeddedHead(
+pub(super) fn EmbeddedHeader(
     /// The lesson.
-    lesson: Shown,
+    lesson: CurrentLesson,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     view! {
         <header class="lesson-head embedded">
             <h1>{title(lesson)}</h1>
             <Steps lesson=lesson/>
             <span class="spacer"></span>
-            {legend::out(ctx)}
+            {legend::sandbox_link(player)}
         </header>
     }
 }
 
-fn title(lesson: Shown) -> AnyView {
+fn title(lesson: CurrentLesson) -> impl IntoView {
     let title = Memo::new(move |_| lesson.with(|lesson| Some(lesson.as_ref()?.title.clone())));
-    reactive_view(move || title.get().unwrap_or_else(|| "Lesson".to_owned())).into_any()
+    move || title.get().unwrap_or_else(|| "Lesson".to_owned())
 }
 
 /// The steps of the lesson; each can be shown at any time.
 #[component]
 fn Steps(
     /// The lesson.
-    lesson: Shown,
+    lesson: CurrentLesson,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     let progress = Memo::new(move |_| lesson.get().map(|view| (view.steps.clone(), view.step)));
     view! {
         <nav class="steps-bar" aria-label="Steps of the lesson">
-            {reactive_view(move || {
+            {move || {
                 let (steps, here) = progress.get().unwrap_or_default();
                 let count = steps.len();
                 let bars = steps.into_iter().enumerate().map(|(n, step)| {
@@ -117,16 +116,16 @@ fn Steps(
                             aria-current=current.then_some("step")
                             aria-label=format!("Step {}: {}", n + 1, step.title)
                             title=step.title
-                            on:click=on_click(move |_| {
-                                ctx.send(PlayerCommand::Lesson(LessonCommand::GoTo(n)));
-                            })
+                            on:click=move |_| {
+                                player.dispatch(PlayerCommand::Lesson(LessonCommand::GoTo(n)));
+                            }
                         ></button>
                     }
                 });
                 let bars = bars.collect_view();
                 (count > 0)
                     .then(|| view! { {bars}<span class="steps-bar__count">{format!("{} of {count}", here + 1)}</span> })
-            })}
+            }}
         </nav>
     }
 }

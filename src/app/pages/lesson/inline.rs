@@ -6,14 +6,13 @@ use crate::view::model::lesson::WordsView;
 use crate::view::{Entity, PlayerCommand};
 
 use crate::app::actions::command_link::command;
-use crate::app::erased::{on_click, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 
 /// The beginning of a console command in a text.
 const COMMAND: &str = "nats ";
 
 /// Draws the words of a text.
-pub(super) fn words(ctx: Ctx, mut words: Vec<WordsView>) -> AnyView {
+pub(super) fn words(player: PlayerHandle, mut words: Vec<WordsView>) -> impl IntoView {
     let mut drawn = Vec::new();
     for n in 0..words.len() {
         // A full stop never stands alone on a line: it stays with the name before it.
@@ -29,31 +28,31 @@ pub(super) fn words(ctx: Ctx, mut words: Vec<WordsView>) -> AnyView {
         };
         let Some(word) = words.get_mut(n).map(std::mem::take) else { continue };
         let is_name = word.entity.is_some() || word.code;
-        let one = one(ctx, word);
+        let one = styled_span(player, word);
         drawn.push(match (mark.as_str(), is_name) {
             ("", _) => one,
-            (_, true) => view! { <span class="whole">{one}{mark}</span> },
-            (_, false) => view! { {one}{mark} },
+            (_, true) => view! { <span class="whole">{one}{mark}</span> }.into_any(),
+            (_, false) => view! { {one}{mark} }.into_any(),
         });
     }
-    drawn.into_any()
+    drawn
 }
 
 /// Draws words inside a button: they are no buttons themselves.
-pub(super) fn plain(words: Vec<WordsView>) -> AnyView {
+pub(super) fn plain(words: Vec<WordsView>) -> impl IntoView {
     let plain = |words: WordsView| styled(style(&words), words.text);
-    words.into_iter().map(plain).collect_view().into_any()
+    words.into_iter().map(plain).collect_view()
 }
 
-fn one(ctx: Ctx, words: WordsView) -> AnyView {
+fn styled_span(player: PlayerHandle, words: WordsView) -> AnyView {
     let class = style(&words);
     let WordsView { text, entity, url, .. } = words;
     match (entity, url) {
-        (Some(entity), _) => thing(ctx, entity, text, class),
+        (Some(entity), _) => entity_button(player, entity, text, class).into_any(),
         (None, Some(url)) => {
-            view! { <a href=url target="_blank" rel="noopener" class=class>{text}</a> }
+            view! { <a href=url target="_blank" rel="noopener" class=class>{text}</a> }.into_any()
         }
-        (None, None) if class == "code" && is_command(&text) => command(ctx, text),
+        (None, None) if class == "code" && is_command(&text) => command(player, text).into_any(),
         (None, None) => styled(class, text),
     }
 }
@@ -75,16 +74,21 @@ fn style(words: &WordsView) -> &'static str {
 
 fn styled(class: &'static str, text: String) -> AnyView {
     match class {
-        "strong" => view! { <strong>{text}</strong> },
-        "em" => view! { <em>{text}</em> },
-        "code" => view! { <code>{text}</code> },
+        "strong" => view! { <strong>{text}</strong> }.into_any(),
+        "em" => view! { <em>{text}</em> }.into_any(),
+        "code" => view! { <code>{text}</code> }.into_any(),
         _ => text.into_any(),
     }
 }
 
-fn thing(ctx: Ctx, entity: Entity, text: String, class: &'static str) -> AnyView {
+fn entity_button(
+    player: PlayerHandle,
+    entity: Entity,
+    text: String,
+    class: &'static str,
+) -> impl IntoView {
     let (over, focus, chosen) = (entity.clone(), entity.clone(), entity);
-    let hover = move |entity| ctx.send(PlayerCommand::Hover(entity));
+    let hover = move |entity| player.dispatch(PlayerCommand::Hover(entity));
     view! {
         <button
             type="button"
@@ -93,7 +97,7 @@ fn thing(ctx: Ctx, entity: Entity, text: String, class: &'static str) -> AnyView
             on:pointerleave=move |_| hover(None)
             on:focus=move |_| hover(Some(focus.clone()))
             on:blur=move |_| hover(None)
-            on:click=on_click(move |_| ctx.select(Some(chosen.clone())))
+            on:click=move |_| player.select(Some(chosen.clone()))
         >
             {text}
         </button>

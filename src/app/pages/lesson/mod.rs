@@ -20,26 +20,25 @@ use leptos::prelude::*;
 use crate::view::{LessonView, PlayerCommand};
 
 use crate::app::browser::theme::Theme;
-use crate::app::erased::{Memo, effect, view};
-use crate::app::stage::live_region::Live;
+use crate::app::stage::live_region::LiveRegion;
 use crate::app::stage::play_area::PlayArea;
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::state::panels::Panels;
 
-use header::{EmbeddedHead, Head};
-use navigation::Way;
-use panels::{Close, Corner, Drawers, Inspected};
+use header::{EmbeddedHeader, LessonHeader};
+use navigation::Navigation;
+use panels::{Drawers, FaultCorner, InspectorPanel};
 use story::{Moments, Story};
 use text::Text;
 
-pub(crate) use navigation::{follow, turn_back};
+pub(crate) use navigation::{go_to_next_lesson, go_to_previous_demo};
 
 /// The current lesson, for the parts of its page.
-type Shown = Memo<Option<Arc<LessonView>>>;
+type CurrentLesson = Memo<Option<Arc<LessonView>>>;
 
 /// The open panels beside text and stage.
 #[derive(Clone, Copy)]
-struct Opened {
+struct LessonPanels {
     /// The console's output.
     console: RwSignal<bool>,
     /// The sequence diagram.
@@ -52,7 +51,7 @@ struct Opened {
 
 /// The elements of the page that the shell needs.
 #[derive(Clone, Copy)]
-pub(crate) struct Nodes {
+pub(crate) struct NodeRefs {
     /// The stage.
     pub(crate) stage: NodeRef<Div>,
     /// The diagram.
@@ -73,35 +72,35 @@ pub(crate) fn LessonPage(
     /// The dialogs.
     panels: Panels,
     /// Its elements.
-    nodes: Nodes,
+    nodes: NodeRefs,
     /// True if the console's output is open.
     console: RwSignal<bool>,
     /// An error of the page itself.
-    trouble: RwSignal<Option<String>>,
+    error: RwSignal<Option<String>>,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let lesson: Shown = Memo::new(move |_| ctx.frame.read().lesson.clone());
+    let player = expect_context::<PlayerHandle>();
+    let lesson: CurrentLesson = Memo::new(move |_| player.model.read().lesson.clone());
     let closed = || RwSignal::new(false);
     let diagram = panels.diagram;
-    let opened = Opened { console, diagram, wire: closed(), details: closed() };
+    let opened = LessonPanels { console, diagram, wire: closed(), details: closed() };
     provide_context(opened);
     // The panels that a step needs open when it begins, and close with it.
     let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
-    effect(move |before: Option<Option<usize>>| {
+    Effect::new(move |before: Option<Option<usize>>| {
         let (step, needed) = current.get().unzip();
         let needed = needed.unwrap_or_default();
         opened.console.set(needed.output);
         opened.diagram.set(needed.diagram);
         opened.wire.set(needed.wire);
-        if before.is_some_and(|before| before != step) && ctx.selection().is_some() {
-            ctx.select(None);
+        if before.is_some_and(|before| before != step) && player.selection().is_some() {
+            player.select(None);
         }
         step
     });
-    effect(move |before: Option<bool>| {
+    Effect::new(move |before: Option<bool>| {
         let details = opened.details.get();
         if before.is_some_and(|before| before != details) {
-            ctx.send(PlayerCommand::ShowDetails(details));
+            player.dispatch(PlayerCommand::ShowDetails(details));
         }
         details
     });
@@ -109,27 +108,22 @@ pub(crate) fn LessonPage(
         lesson.with(|view| view.as_ref().is_some_and(|view| view.panels.console))
     });
     let head = if embed {
-        view! { <EmbeddedHead lesson=lesson/> }
+        view! { <EmbeddedHeader lesson=lesson/> }.into_any()
     } else {
-        view! { <Head lesson=lesson theme=theme panels=panels/> }
+        view! { <LessonHeader lesson=lesson theme=theme panels=panels/> }.into_any()
     };
     view! {
         {head}
         <main class="lesson" class:detailed=opened.details class:reading=panels.left class:inspecting=panels.right class:types=move || types.get() class:waiting=move || lesson.with(Option::is_none)>
-            <Live/>
+            <LiveRegion/>
             <Text lesson=lesson author=author/>
-            <Way lesson=lesson/>
-            <PlayArea stage=nodes.stage files=true trouble=trouble/>
-            <Corner/>
+            <Navigation lesson=lesson/>
+            <PlayArea stage=nodes.stage files=true error=error/>
+            <FaultCorner/>
             <Drawers lesson=lesson nodes=nodes/>
-            <Inspected/>
+            <InspectorPanel/>
             <Story lesson=lesson/>
             <Moments/>
         </main>
     }
-}
-
-/// Returns a button that closes a panel.
-fn close(close: impl Fn() + 'static) -> AnyView {
-    view! { <Close close=Box::new(close)/> }
 }

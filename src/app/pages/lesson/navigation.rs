@@ -7,12 +7,11 @@ use crate::lesson::index::{DEMOS, Entry, LAST_LESSON};
 use crate::view::model::lesson::NextStep;
 use crate::view::{LessonCommand, PlayerCommand};
 
-use super::Shown;
+use super::CurrentLesson;
 use super::text::go_to_open_part;
 use crate::app::browser::url_options::is_framed;
-use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
 use crate::app::state::catalog;
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::state::progress::{self, Progress};
 
 /// The link to the next lesson, if this one is over and its last moment is shown.
@@ -21,18 +20,18 @@ const OVER: &str = ".lesson:not(:has(.moment:not(.past), .time__side.playing)) \
 
 /// The bar below the text.
 #[component]
-pub(super) fn Way(
+pub(super) fn Navigation(
     /// The lesson.
-    lesson: Shown,
+    lesson: CurrentLesson,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let playing = Memo::new(move |_| ctx.frame.read().transport.playing);
+    let player = expect_context::<PlayerHandle>();
+    let playing = Memo::new(move |_| player.model.read().transport.playing);
     let is_free =
         Memo::new(move |_| lesson.with(|view| view.as_ref().is_some_and(|view| view.is_free)));
     let is_end = Memo::new(move |_| at_end(lesson));
     // None while the list is loading.
     let following = RwSignal::new(None::<Option<Entry>>);
-    effect(move |_| {
+    Effect::new(move |_| {
         let Some(view) = lesson.get() else { return };
         let reached = view.steps.iter().filter(|step| step.entered).count();
         let progress = match view.next {
@@ -42,7 +41,7 @@ pub(super) fn Way(
         progress::remember(view.order, progress);
     });
     // Loaded when it is needed: a reader who stops before the end needs no list.
-    effect(move |_| {
+    Effect::new(move |_| {
         if !is_end.get() {
             return;
         }
@@ -53,36 +52,41 @@ pub(super) fn Way(
     });
     view! {
         <div class="way" class:free=move || is_free.get() class:onward=move || is_end.get()>
-            {reactive_view(move || match (is_free.get(), is_end.get()) {
-                (true, at_end) => free(ctx, at_end.then(|| onward(following.get()))),
-                (false, true) => end(ctx, following.get()),
-                (false, false) => on(ctx, lesson, playing),
-            })}
+            {move || match (is_free.get(), is_end.get()) {
+                (true, at_end) => exploring_bar(player, at_end.then(|| next_lesson_link(following.get()))).into_any(),
+                (false, true) => end_bar(player, following.get()).into_any(),
+                (false, false) => step_bar(player, lesson, playing).into_any(),
+            }}
         </div>
     }
 }
 
-fn at_end(lesson: Shown) -> bool {
+fn at_end(lesson: CurrentLesson) -> bool {
     lesson.with(|view| view.as_ref().is_some_and(|view| view.next == NextStep::End))
 }
 
-fn button(ctx: Ctx, text: &'static str, class: &'static str, command: LessonCommand) -> AnyView {
-    let send = move |_| ctx.send(PlayerCommand::Lesson(command));
-    view! { <button type="button" class=class on:click=on_click(send)>{text}</button> }
+fn button(
+    player: PlayerHandle,
+    text: &'static str,
+    class: &'static str,
+    command: LessonCommand,
+) -> impl IntoView {
+    let send = move |_| player.dispatch(PlayerCommand::Lesson(command));
+    view! { <button type="button" class=class on:click=send>{text}</button> }
 }
 
 /// Returns the bar while the learner tries something out: a button leads back, and after the end another
 /// leads on.
-fn free(ctx: Ctx, onward: Option<AnyView>) -> AnyView {
+fn exploring_bar(player: PlayerHandle, onward: Option<AnyView>) -> impl IntoView {
     let class = if onward.is_some() { "btn" } else { "btn pri" };
     view! {
         <p role="status">"You are trying something out."</p>
-        {button(ctx, "Back to the lesson", class, LessonCommand::Return)}
+        {button(player, "Back to the lesson", class, LessonCommand::Return)}
         {onward}
     }
 }
 
-fn on(ctx: Ctx, lesson: Shown, playing: Memo<bool>) -> AnyView {
+fn step_bar(player: PlayerHandle, lesson: CurrentLesson, playing: Memo<bool>) -> impl IntoView {
     let state =
         Memo::new(move |_| lesson.with(|view| view.as_ref().map(|view| (view.step, view.next))));
     let is_first = move || state.get().is_none_or(|(step, _)| step == 0);
@@ -93,8 +97,8 @@ fn on(ctx: Ctx, lesson: Shown, playing: Memo<bool>) -> AnyView {
         let next = state.get_untracked().map(|(_, next)| next);
         match next {
             _ if playing.get_untracked() => {}
-            Some(NextStep::Next) => ctx.send(PlayerCommand::Lesson(LessonCommand::Next)),
-            Some(NextStep::Engine) => ctx.send(PlayerCommand::Play),
+            Some(NextStep::Next) => player.dispatch(PlayerCommand::Lesson(LessonCommand::Next)),
+            Some(NextStep::Engine) => player.dispatch(PlayerCommand::Play),
             _ => go_to_open_part(),
         }
     };
@@ -107,12 +111,12 @@ fn on(ctx: Ctx, lesson: Shown, playing: Memo<bool>) -> AnyView {
         <button
             type="button"
             class="btn"
-            aria-disabled=reactive_attr(move || is_first().to_string())
-            on:click=on_click(move |_| {
+            aria-disabled=move || is_first().to_string()
+            on:click=move |_| {
                 if state.get_untracked().is_some_and(|(step, _)| step > 0) {
-                    ctx.send(PlayerCommand::Lesson(LessonCommand::Back));
+                    player.dispatch(PlayerCommand::Lesson(LessonCommand::Back));
                 }
-            })
+            }
         >
             "Back"
         </button>
@@ -120,37 +124,37 @@ fn on(ctx: Ctx, lesson: Shown, playing: Memo<bool>) -> AnyView {
             type="button"
             class="btn"
             class:pri=can_go
-            aria-disabled=reactive_attr(move || (!can_go()).to_string())
-            title=reactive_attr(why)
+            aria-disabled=move || (!can_go()).to_string()
+            title=why
             data-testid="lesson-next"
-            on:click=on_click(go)
+            on:click=go
         >
             "Next"
         </button>
         <span class="spacer"></span>
-        {button(ctx, "Take this step again", "btn ghost", LessonCommand::Again)}
+        {button(player, "Take this step again", "btn ghost", LessonCommand::Again)}
     }
 }
 
-fn end(ctx: Ctx, following: Option<Option<Entry>>) -> AnyView {
+fn end_bar(player: PlayerHandle, following: Option<Option<Entry>>) -> impl IntoView {
     view! {
-        {button(ctx, "Back", "btn", LessonCommand::Back)}
-        {onward(following)}
+        {button(player, "Back", "btn", LessonCommand::Back)}
+        {next_lesson_link(following)}
     }
 }
 
 /// Follows the link to the next lesson, if this one is over. Returns whether it does.
-pub(crate) fn follow() -> bool {
+pub(crate) fn go_to_next_lesson() -> bool {
     let link = document().query_selector(OVER).ok().flatten();
     let Some(Ok(link)) = link.map(JsCast::dyn_into::<web_sys::HtmlElement>) else { return false };
     link.click();
     true
 }
 
-/// Returns to the demonstration from which [`follow`] led here, if this one is at its beginning. Returns whether
+/// Returns to the demonstration from which [`go_to_next_lesson`] led here, if this one is at its beginning. Returns whether
 /// it does.
-pub(crate) fn turn_back(ctx: Ctx) -> bool {
-    let step = ctx.frame.with_untracked(|frame| frame.lesson.as_ref().map(|view| view.step));
+pub(crate) fn go_to_previous_demo(player: PlayerHandle) -> bool {
+    let step = player.model.with_untracked(|model| model.lesson.as_ref().map(|view| view.step));
     let before = document().referrer();
     let before = before.split_once("lesson=").map(|(_, name)| name);
     let came_from_one = before.is_some_and(|name| name.starts_with(DEMOS.trim_end_matches('/')));
@@ -158,7 +162,7 @@ pub(crate) fn turn_back(ctx: Ctx) -> bool {
 }
 
 /// Returns the link to the next lesson, once it is known.
-fn onward(following: Option<Option<Entry>>) -> AnyView {
+fn next_lesson_link(following: Option<Option<Entry>>) -> AnyView {
     match following {
         None => ().into_any(),
         Some(Some(next)) => {
@@ -166,11 +170,11 @@ fn onward(following: Option<Option<Entry>>) -> AnyView {
                 ..=LAST_LESSON => format!("Next: {}. {}", next.order, next.title),
                 _ => format!("Next: {}", next.title),
             };
-            view! { <a class="btn pri" data-testid="next-lesson" href=catalog::address(&next.file)>{name}</a> }
+            view! { <a class="btn pri" data-testid="next-lesson" href=catalog::address(&next.file)>{name}</a> }.into_any()
         }
         // In a frame, the host page decides what comes next.
         Some(None) if is_framed() => ().into_any(),
-        Some(None) => view! { <a class="btn pri" href="./#lessons">"All lessons"</a> },
+        Some(None) => view! { <a class="btn pri" href="./#lessons">"All lessons"</a> }.into_any(),
     }
 }
 
@@ -178,23 +182,23 @@ fn onward(following: Option<Option<Entry>>) -> AnyView {
 #[component]
 pub(super) fn Ending(
     /// The lesson.
-    lesson: Shown,
+    lesson: CurrentLesson,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     let learnt = Memo::new(move |_| {
         at_end(lesson)
             .then(|| lesson.with(|view| view.as_ref().map(|view| view.takeaway.clone())))
             .flatten()
     });
-    reactive_view(move || {
+    move || {
         learnt.get().map(|learnt| {
             view! {
                 <div class="sheet ending" role="status">
                     <p class="your-turn">"What you have learnt"</p>
                     <p>{learnt}</p>
-                    {button(ctx, "Take this step again", "btn ghost", LessonCommand::Again)}
+                    {button(player, "Take this step again", "btn ghost", LessonCommand::Again)}
                 </div>
             }
         })
-    })
+    }
 }

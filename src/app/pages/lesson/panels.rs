@@ -4,26 +4,21 @@
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use super::{Nodes, Opened, Shown, close};
+use super::{CurrentLesson, LessonPanels, NodeRefs};
 use crate::app::actions::faults::FaultList;
-use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
 use crate::app::inspector::Inspector;
 use crate::app::panels::console::Console;
 use crate::app::panels::diagram::Diagram;
 use crate::app::panels::wire::Wire;
 use crate::app::stage::legend::Legend;
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::state::viewport::is_narrow;
 use crate::app::widgets::icon::Icon;
 
-/// A button that closes a panel.
-#[component]
-pub(super) fn Close(
-    /// Closes the panel.
-    close: Box<dyn Fn()>,
-) -> impl IntoView {
+/// Returns a button that closes a panel.
+fn close_button(close: impl Fn() + 'static) -> impl IntoView {
     view! {
-        <button type="button" class="btn ghost panel__close" aria-label="Close" title="Close" on:click=on_click(move |_| close())>
+        <button type="button" class="btn ghost panel__close" aria-label="Close" title="Close" on:click=move |_| close()>
             {Icon::Close.view()}
         </button>
     }
@@ -31,14 +26,14 @@ pub(super) fn Close(
 
 /// The list of faults in the corner of the stage, while there are any or its key has opened it.
 #[component]
-pub(super) fn Corner() -> impl IntoView {
-    let opened = expect_context::<Opened>();
+pub(super) fn FaultCorner() -> impl IntoView {
+    let opened = expect_context::<LessonPanels>();
     view! {
         <div class="corner">
-            {reactive_view(move || {
+            {move || {
                 // With the details, they are in the row below.
                 (!opened.details.get()).then(|| view! { <FaultList/> })
-            })}
+            }}
         </div>
     }
 }
@@ -47,12 +42,12 @@ pub(super) fn Corner() -> impl IntoView {
 #[component]
 pub(super) fn Drawers(
     /// The lesson.
-    lesson: Shown,
+    lesson: CurrentLesson,
     /// The elements of diagram and console.
-    nodes: Nodes,
+    nodes: NodeRefs,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let opened = expect_context::<Opened>();
+    let player = expect_context::<PlayerHandle>();
+    let opened = expect_context::<LessonPanels>();
     let needed = Memo::new(move |_| {
         lesson.with(|view| view.as_ref().is_some_and(|view| view.panels.console))
     });
@@ -66,23 +61,11 @@ pub(super) fn Drawers(
     // The prompt opens the console and takes the focus: elsewhere, letters are shortcuts.
     let type_or_close = move |open: RwSignal<bool>| match open.get_untracked() {
         true => open.set(false),
-        false => ctx.prompt.set(Some(String::new())),
-    };
-    let toggle = |name: &'static str, open: RwSignal<bool>, press: Box<dyn Fn(RwSignal<bool>)>| {
-        view! {
-            <button
-                type="button"
-                class="btn ghost"
-                aria-pressed=reactive_attr(move || open.get().to_string())
-                on:click=on_click(move |_| press(open))
-            >
-                {name}
-            </button>
-        }
+        false => player.prompt.set(Some(String::new())),
     };
     view! {
         <div class="drawers">
-            {reactive_view(move || {
+            {move || {
                 opened
                     .details
                     .get()
@@ -90,57 +73,70 @@ pub(super) fn Drawers(
                         view! {
                             <div class="drawers__row">
                                 <Legend embed=false/>
-                                {toggle("Console", opened.console, Box::new(type_or_close))}
-                                {toggle("Diagram", opened.diagram, Box::new(flip))}
-                                {toggle("Wire", opened.wire, Box::new(flip))}
+                                {toggle("Console", opened.console, type_or_close)}
+                                {toggle("Diagram", opened.diagram, flip)}
+                                {toggle("Wire", opened.wire, flip)}
                             </div>
                         }
                     })
-            })}
-            <div class="diagram drawer" hidden=reactive_attr(move || !opened.diagram.get()) node_ref=nodes.diagram>
-                {close(move || opened.diagram.set(false))}
+            }}
+            <div class="diagram drawer" hidden=move || !opened.diagram.get() node_ref=nodes.diagram>
+                {close_button(move || opened.diagram.set(false))}
                 <Diagram/>
             </div>
-            <div class="drawer drawer--wire" hidden=reactive_attr(move || !opened.wire.get())>
-                {close(move || opened.wire.set(false))}
-                {reactive_view(move || opened.wire.get().then(|| view! { <Wire/> }))}
+            <div class="drawer drawer--wire" hidden=move || !opened.wire.get()>
+                {close_button(move || opened.wire.set(false))}
+                {move || opened.wire.get().then(|| view! { <Wire/> })}
             </div>
-            <div class="drawer" hidden=reactive_attr(move || !needed.get() && !opened.console.get())>
+            <div class="drawer" hidden=move || !needed.get() && !opened.console.get()>
                 <Console input=nodes.console open=opened.console/>
             </div>
         </div>
     }
 }
 
+/// Returns a button that opens and closes a drawer.
+fn toggle(
+    name: &'static str,
+    open: RwSignal<bool>,
+    press: impl Fn(RwSignal<bool>) + 'static,
+) -> impl IntoView {
+    view! {
+        <button type="button" class="btn ghost" aria-pressed=move || open.get().to_string() on:click=move |_| press(open)>
+            {name}
+        </button>
+    }
+}
+
 /// The inspector, while something is selected.
 #[component]
-pub(super) fn Inspected() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let any = Memo::new(move |_| ctx.frame.read().inspection.is_some());
+pub(super) fn InspectorPanel() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let any = Memo::new(move |_| player.model.read().inspection.is_some());
     // The effect of an action should be visible: if the inspector covers the text, it closes.
     let on_click = move |event: web_sys::MouseEvent| {
         let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
         let acted = target
             .and_then(|target| target.closest(".insp__actions, .insp__faults").ok().flatten());
         if is_narrow() && acted.is_some() {
-            ctx.select(None);
+            player.select(None);
         }
     };
     let playing =
-        Memo::new(move |_| ctx.frame.read().film.as_ref().is_some_and(|film| film.playing));
-    effect(move |_| {
-        if playing.get() && is_narrow() && ctx.selection().is_some() {
-            ctx.select(None);
+        Memo::new(move |_| player.model.read().film.as_ref().is_some_and(|film| film.playing));
+    Effect::new(move |_| {
+        if playing.get() && is_narrow() && player.selection().is_some() {
+            player.select(None);
         }
     });
-    reactive_view(move || {
+    move || {
         any.get().then(|| {
             view! {
                 <aside class="side inspected" aria-label="Inspector" on:click=on_click>
-                    {close(move || ctx.select(None))}
+                    {close_button(move || player.select(None))}
                     <Inspector/>
                 </aside>
             }
         })
-    })
+    }
 }

@@ -8,8 +8,7 @@ use crate::view::{LessonCommand, PlayerCommand};
 use super::inline::{plain, words};
 use super::text::show_open_part;
 use crate::app::actions::command_link::whole_words;
-use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
 /// The length in characters from which a command is folded.
@@ -18,35 +17,35 @@ const LONG_COMMAND: usize = 110;
 const LONGEST_LIST: usize = 2;
 
 /// Draws a part of a step. `is_old` is true if another question or task has come since.
-pub(super) fn draw(ctx: Ctx, item: LessonItem, is_old: bool) -> AnyView {
+pub(super) fn draw(player: PlayerHandle, item: LessonItem, is_old: bool) -> AnyView {
     match item {
-        LessonItem::Paragraph(text) => view! { <p>{words(ctx, text)}</p> },
+        LessonItem::Paragraph(text) => view! { <p>{words(player, text)}</p> }.into_any(),
         LessonItem::List(points) => view! {
-            <ul class="points">{points.into_iter().map(|text| view! { <li>{words(ctx, text)}</li> }).collect_view()}</ul>
-        },
-        LessonItem::Does(doings) => done_by_lesson(ctx, doings),
-        LessonItem::Ask(asked) => ask(ctx, asked, is_old),
-        LessonItem::Goal(set) => goal(ctx, set),
+            <ul class="points">{points.into_iter().map(|text| view! { <li>{words(player, text)}</li> }).collect_view()}</ul>
+        }.into_any(),
+        LessonItem::Does(doings) => done_by_lesson(player, doings),
+        LessonItem::Ask(asked) => ask(player, asked, is_old),
+        LessonItem::Goal(set) => goal(player, set),
     }
 }
 
 /// Returns the lesson's own actions. Each command can be put into the console, to try it in another way.
-fn done_by_lesson(ctx: Ctx, doings: Vec<Doing>) -> AnyView {
+fn done_by_lesson(player: PlayerHandle, doings: Vec<Doing>) -> AnyView {
     let count = doings.len();
     let rows = doings.into_iter().map(|doing| match doing {
         Doing::Typed(line) => {
             let shown = whole_words(&line);
             let begins = line.char_indices().nth(LONG_COMMAND).map(|_| beginning(&line));
-            let take = move |_| ctx.prompt.set(Some(line.clone()));
+            let take = move |_| player.prompt.set(Some(line.clone()));
             let title = "Put this command into the console";
-            let button = view! { <button type="button" class="typed" title=title on:click=on_click(take)>{shown}</button> };
+            let button = view! { <button type="button" class="typed" title=title on:click=take>{shown}</button> };
             match begins {
-                Some(begins) => view! { <li><details class="long"><summary>{begins}</summary>{button}</details></li> },
-                None => view! { <li>{button}</li> },
+                Some(begins) => view! { <li><details class="long"><summary>{begins}</summary>{button}</details></li> }.into_any(),
+                None => view! { <li>{button}</li> }.into_any(),
             }
         }
-        Doing::Said(text) => view! { <li>{text}</li> },
-        Doing::Fault(text) => view! { <li class="fault">{Icon::Bolt.view()}{text}</li> },
+        Doing::Said(text) => view! { <li>{text}</li> }.into_any(),
+        Doing::Fault(text) => view! { <li class="fault">{Icon::Bolt.view()}{text}</li> }.into_any(),
     });
     let list = view! { <ul class="does" aria-label="What happens">{rows.collect_view()}</ul> };
     if count <= LONGEST_LIST {
@@ -58,6 +57,7 @@ fn done_by_lesson(ctx: Ctx, doings: Vec<Doing>) -> AnyView {
             {list}
         </details>
     }
+    .into_any()
 }
 
 /// Returns the first words of a command that is too long.
@@ -66,7 +66,7 @@ fn beginning(line: &str) -> String {
     format!("{} …", line.get(..options).unwrap_or(line))
 }
 
-fn ask(ctx: Ctx, asked: AskView, is_old: bool) -> AnyView {
+fn ask(player: PlayerHandle, asked: AskView, is_old: bool) -> AnyView {
     let AskView { item, question, choices, is_open, declined, verdict } = asked;
     if verdict.is_some() && is_old {
         // After a wrong answer, both the answer and the truth are shown.
@@ -81,39 +81,48 @@ fn ask(ctx: Ctx, asked: AskView, is_old: bool) -> AnyView {
         let right = right.into_iter().map(|choice| plain(choice.label)).collect_view();
         return view! {
             <div class="settled">
-                <p>{words(ctx, question)}{wrong}<b><span class="tick" aria-hidden="true">"✓ "</span>{right}</b></p>
+                <p>{words(player, question)}{wrong}<b><span class="tick" aria-hidden="true">"✓ "</span>{right}</b></p>
             </div>
-        };
+        }.into_any();
     }
     let name = format!("question-{item}");
     let labelled = name.clone();
     let waits = is_open && !declined && choices.iter().all(|choice| !choice.chosen);
-    let decline = move |_| ctx.send(PlayerCommand::Lesson(LessonCommand::Choose(item, None)));
+    let decline =
+        move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(item, None)));
     let choices = choices.into_iter().enumerate();
-    let choices = choices.map(|(n, choice)| one_choice(ctx, item, n, choice, waits)).collect_view();
+    let choices =
+        choices.map(|(n, choice)| choice_button(player, item, n, choice, waits)).collect_view();
     view! {
         <div class="sheet ask" class:open=waits role="group" aria-labelledby=labelled data-testid="ask">
-            <h3 id=name>{words(ctx, question)}</h3>
+            <h3 id=name>{words(player, question)}</h3>
             {choices}
             {waits
-                .then(|| view! { <button type="button" class="btn ghost" on:click=on_click(decline)>"Just show me"</button> })}
+                .then(|| view! { <button type="button" class="btn ghost" on:click=decline>"Just show me"</button> })}
             {verdict
                 .map(|verdict| {
-                    let told = match verdict {
+                    let sentence = match verdict {
                         Verdict::Right => "That's right.",
                         Verdict::Wrong => "Not quite. Here is what happened.",
                         Verdict::Seen => "Here is what happened.",
                     };
-                    view! { <p class="verdict" role="status">{told}</p> }
+                    view! { <p class="verdict" role="status">{sentence}</p> }
                 })}
         </div>
-    }
+    }.into_any()
 }
 
-fn one_choice(ctx: Ctx, item: usize, n: usize, choice: ChoiceView, waits: bool) -> AnyView {
+fn choice_button(
+    player: PlayerHandle,
+    item: usize,
+    n: usize,
+    choice: ChoiceView,
+    waits: bool,
+) -> impl IntoView {
     let ChoiceView { label, chosen, right } = choice;
     let is_right = right == Some(true);
-    let choose = move |_| ctx.send(PlayerCommand::Lesson(LessonCommand::Choose(item, Some(n))));
+    let choose =
+        move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(item, Some(n))));
     view! {
         <button
             type="button"
@@ -123,7 +132,7 @@ fn one_choice(ctx: Ctx, item: usize, n: usize, choice: ChoiceView, waits: bool) 
             class:wrong=chosen && right == Some(false)
             aria-pressed=chosen.to_string()
             aria-disabled=(!waits).to_string()
-            on:click=on_click(move |event| if waits { choose(event) })
+            on:click=move |event| if waits { choose(event) }
         >
             <b aria-hidden="true">{if is_right { "✓" } else { "" }}</b>
             <span>{plain(label)}</span>
@@ -132,32 +141,33 @@ fn one_choice(ctx: Ctx, item: usize, n: usize, choice: ChoiceView, waits: bool) 
     }
 }
 
-fn goal(ctx: Ctx, set: GoalView) -> AnyView {
+fn goal(player: PlayerHandle, set: GoalView) -> AnyView {
     let GoalView { task, hint, reached, is_being_done, .. } = set;
     if reached {
         return view! {
             <p class="settled" data-testid="goal" role="status">
                 <span class="tick" aria-hidden="true">"✓"</span>
-                <span><span class="unseen">"Done: "</span>{words(ctx, task)}</span>
+                <span><span class="unseen">"Done: "</span>{words(player, task)}</span>
             </p>
-        };
+        }
+        .into_any();
     }
     let shown = RwSignal::new(false);
     let can_hint = hint.is_some();
     // Shown once everything that was tried has been played.
     let missed = Memo::new(move |_| {
-        let frame = ctx.frame.read();
-        !frame.transport.playing && frame.lesson.as_ref().is_some_and(|view| view.has_tried)
+        let model = player.model.read();
+        !model.transport.playing && model.lesson.as_ref().is_some_and(|view| view.has_tried)
     });
-    let do_it = move |_| ctx.send(PlayerCommand::Lesson(LessonCommand::DoIt));
+    let do_it = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::DoIt));
     view! {
         <div class="sheet goal" class:open=!is_being_done role="group" aria-label="Your turn" data-testid="goal">
             <p class="your-turn">"Your turn"</p>
-            <h3>{words(ctx, task)}</h3>
+            <h3>{words(player, task)}</h3>
             <p class="goal__missed" role="status">
-                {reactive_view(move || {
+                {move || {
                     (missed.get() && !is_being_done).then_some("Not there yet. Keep going, or take this step again.")
-                })}
+                }}
             </p>
             <div class="goal__help" hidden=is_being_done>
                 {can_hint
@@ -166,23 +176,23 @@ fn goal(ctx: Ctx, set: GoalView) -> AnyView {
                             <button
                                 type="button"
                                 class="btn"
-                                aria-expanded=reactive_attr(move || shown.get().to_string())
-                                on:click=on_click(move |_| {
+                                aria-expanded=move || shown.get().to_string()
+                                on:click=move |_| {
                                     shown.update(|shown| *shown = !*shown);
                                     // The hint should be in view.
                                     request_animation_frame(|| _ = show_open_part());
-                                })
+                                }
                             >
                                 "Hint"
                             </button>
                         }
                     })}
-                <button type="button" class="btn ghost" on:click=on_click(do_it)>"Do it for me"</button>
+                <button type="button" class="btn ghost" on:click=do_it>"Do it for me"</button>
             </div>
-            {reactive_view(move || {
+            {move || {
                 let hint = hint.clone().filter(|_| shown.get());
-                hint.map(|text| view! { <p class="hint">{words(ctx, text)}</p> })
-            })}
+                hint.map(|text| view! { <p class="hint">{words(player, text)}</p> })
+            }}
         </div>
-    }
+    }.into_any()
 }

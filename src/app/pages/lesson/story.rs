@@ -6,36 +6,35 @@ use leptos::prelude::*;
 use crate::view::model::lesson::{FilmView, LessonView, MomentView, NextStep};
 use crate::view::{LessonCommand, PlayerCommand};
 
-use super::{Opened, Shown};
-use crate::app::erased::{Memo, on_click, reactive_attr, reactive_view, view};
+use super::{CurrentLesson, LessonPanels};
 use crate::app::panels::caption::sentence;
-use crate::app::panels::playback_bar::{Transport, button};
+use crate::app::panels::playback_bar::{PlaybackBar, button};
 use crate::app::stage::legend::LegendButton;
-use crate::app::state::handle::Ctx;
+use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
 /// The caption.
 #[component]
 pub(super) fn Story(
     /// The lesson.
-    lesson: Shown,
+    lesson: CurrentLesson,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let story = Memo::new(move |_| ctx.frame.read().caption.clone());
-    let details = Memo::new(move |_| ctx.frame.read().details.clone());
+    let player = expect_context::<PlayerHandle>();
+    let story = Memo::new(move |_| player.model.read().caption.clone());
+    let details = Memo::new(move |_| player.model.read().details.clone());
     let opening = Memo::new(move |_| lesson.with(|view| Some(opening(view.as_ref()?))));
     view! {
         <div class="story" data-testid="caption">
-            {reactive_view(move || {
+            {move || {
                 let silent = story.with(|story| story.spans.is_empty());
                 silent.then(|| view! { <p class="quiet">{opening.get()}</p> })
-            })}
-            <p class="caption__text">{sentence(ctx, story)}</p>
-            {reactive_view(move || {
+            }}
+            <p class="caption__text">{sentence(player, story)}</p>
+            {move || {
                 let exact = Memo::new(move |_| details.get().unwrap_or_default());
                 let any = details.with(Option::is_some);
-                any.then(|| view! { <p class="story__exact" data-testid="details">{sentence(ctx, exact)}</p> })
-            })}
+                any.then(|| view! { <p class="story__exact" data-testid="details">{sentence(player, exact)}</p> })
+            }}
         </div>
     }
 }
@@ -54,31 +53,31 @@ fn opening(lesson: &LessonView) -> String {
 /// The timeline of the important moments, with the buttons to go from one to the other.
 #[component]
 pub(super) fn Moments() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let opened = expect_context::<Opened>();
+    let player = expect_context::<PlayerHandle>();
+    let opened = expect_context::<LessonPanels>();
     let toggle = move |_| opened.details.update(|details| *details = !*details);
     let playing = Memo::new(move |_| {
-        !opened.details.get() && ctx.frame.read().film.as_ref().is_some_and(|film| film.playing)
+        !opened.details.get() && player.model.read().film.as_ref().is_some_and(|film| film.playing)
     });
-    let skip = move |_| ctx.send(PlayerCommand::Lesson(LessonCommand::Skip));
+    let skip = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::Skip));
     view! {
         <div class="time">
-            {reactive_view(move || if opened.details.get() { view! { <Transport/> } } else { view! { <Film/> } })}
+            {move || if opened.details.get() { view! { <PlaybackBar/> }.into_any() } else { view! { <Highlights/> }.into_any() }}
             // While something is being shown, the button that skips it replaces the tools.
             <div class="time__side" class:playing=move || playing.get()>
                 <div class="time__tools">
-                    {reactive_view(move || (!opened.details.get()).then(|| view! { <LegendButton/> }))}
+                    {move || (!opened.details.get()).then(|| view! { <LegendButton/> })}
                     <button
                         type="button"
                         class="btn ghost time__details"
-                        aria-pressed=reactive_attr(move || opened.details.get().to_string())
+                        aria-pressed=move || opened.details.get().to_string()
                         title="Every hop, the exact sentence, legend, faults and other panels"
-                        on:click=on_click(toggle)
+                        on:click=toggle
                     >
                         "Details"
                     </button>
                 </div>
-                <button type="button" class="time__skip" data-testid="skip" on:click=on_click(skip)>
+                <button type="button" class="time__skip" data-testid="skip" on:click=skip>
                     "Skip ahead" {Icon::Skip.view()}
                 </button>
             </div>
@@ -87,16 +86,16 @@ pub(super) fn Moments() -> impl IntoView {
 }
 
 #[component]
-fn Film() -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
-    let film = Memo::new(move |_| ctx.frame.read().film.clone().unwrap_or_default());
+fn Highlights() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let film = Memo::new(move |_| player.model.read().film.clone().unwrap_or_default());
     // The progress changes with every picture, the rest hardly ever.
     let moments = Memo::new(move |_| {
         film.with(|FilmView { moments, playing, .. }| (moments.clone(), *playing))
     });
-    let playing = Memo::new(move |_| ctx.frame.read().transport.playing);
-    let can_back = Memo::new(move |_| ctx.frame.read().transport.can_back);
-    let at_head = Memo::new(move |_| ctx.frame.read().transport.at_head);
+    let playing = Memo::new(move |_| player.model.read().transport.playing);
+    let can_back = Memo::new(move |_| player.model.read().transport.can_back);
+    let at_head = Memo::new(move |_| player.model.read().transport.at_head);
     // If everything was shown, it can be replayed.
     let over = Memo::new(move |_| film.with(|film| film.over && !film.moments.is_empty()));
     let name = move || match (playing.get(), over.get()) {
@@ -109,41 +108,41 @@ fn Film() -> impl IntoView {
         Memo::new(move |_| !playing.get() && moments.with(|(moments, _)| moments.is_empty()));
     view! {
         <div class="time__buttons" role="group" aria-label="Moments">
-            {button(ctx, "round", Icon::Back, "One moment back", move || can_back.get(), PlayerCommand::HopBack)}
+            {button(player, "round", Icon::Back, "One moment back", move || can_back.get(), PlayerCommand::HopBack)}
             <button
                 type="button"
                 class="round play"
                 data-testid="play"
-                aria-label=reactive_attr(name)
-                title=reactive_attr(name)
-                aria-disabled=reactive_attr(move || idle.get().to_string())
-                on:click=on_click(move |_| {
+                aria-label=name
+                title=name
+                aria-disabled=move || idle.get().to_string()
+                on:click=move |_| {
                     if !idle.get_untracked() {
-                        ctx.send(PlayerCommand::Toggle);
+                        player.dispatch(PlayerCommand::Toggle);
                     }
-                })
+                }
             >
-                {reactive_view(move || match (playing.get(), over.get()) {
+                {move || match (playing.get(), over.get()) {
                     (true, _) => Icon::Pause.view(),
                     (_, true) => Icon::Restart.view(),
                     _ => Icon::Play.view(),
-                })}
+                }}
             </button>
-            {button(ctx, "round", Icon::Forward, "One moment forward", move || !at_head.get(), PlayerCommand::HopForward)}
+            {button(player, "round", Icon::Forward, "One moment forward", move || !at_head.get(), PlayerCommand::HopForward)}
         </div>
         <div class="film">
             <ol class="film__moments" data-testid="film">
-                {reactive_view(move || {
+                {move || {
                     let (moments, playing) = moments.get();
-                    moments.into_iter().map(|moment| one(ctx, moment, playing)).collect_view()
-                })}
+                    moments.into_iter().map(|moment| moment_item(player, moment, playing)).collect_view()
+                }}
             </ol>
         </div>
     }
 }
 
 /// Returns a moment. Future moments have no text while they are being shown.
-fn one(ctx: Ctx, moment: MomentView, playing: bool) -> AnyView {
+fn moment_item(player: PlayerHandle, moment: MomentView, playing: bool) -> impl IntoView {
     let MomentView { label, position, after, past, now, .. } = moment;
     let secret = playing && !past;
     let name = if secret { "Still to come".to_owned() } else { label.clone() };
@@ -158,7 +157,7 @@ fn one(ctx: Ctx, moment: MomentView, playing: bool) -> AnyView {
                 title=name
                 aria-current=now.then_some("step")
                 disabled=secret
-                on:click=on_click(move |_| ctx.send(PlayerCommand::SeekPosition(position)))
+                on:click=move |_| player.dispatch(PlayerCommand::SeekPosition(position))
             ></button>
             // A name does not wrap at its hyphen.
             <span class="moment__label" aria-hidden="true">{(!secret).then(|| label.replace('-', "\u{2011}"))}</span>

@@ -10,9 +10,8 @@ use crate::view::model::lesson::{LessonItem, LessonView, NextStep};
 
 use super::code::CodePanel;
 use super::navigation::Ending;
-use super::{Shown, parts};
-use crate::app::erased::{Memo, effect, on_click, reactive_attr, reactive_view, view};
-use crate::app::state::handle::Ctx;
+use super::{CurrentLesson, parts};
+use crate::app::state::handle::PlayerHandle;
 
 /// The distance between a part that is scrolled to and the edge, in pixels.
 const MARGIN: f64 = 18.0;
@@ -21,11 +20,11 @@ const MARGIN: f64 = 18.0;
 #[component]
 pub(super) fn Text(
     /// The lesson.
-    lesson: Shown,
+    lesson: CurrentLesson,
     /// True if failed conditions are shown, for the lesson's author.
     author: bool,
 ) -> impl IntoView {
-    let ctx = expect_context::<Ctx>();
+    let player = expect_context::<PlayerHandle>();
     let column = NodeRef::<Div>::new();
     let below = RwSignal::new(None::<&'static str>);
     let look = move || {
@@ -44,74 +43,74 @@ pub(super) fn Text(
     let trouble = Memo::new(move |_| {
         lesson.get().filter(|_| author).map(|view| view.trouble.clone()).unwrap_or_default()
     });
-    let news = Memo::new(move |_| lesson.get().map(|view| News::of(&view)));
-    effect(move |before: Option<Option<News>>| {
+    let state = Memo::new(move |_| lesson.get().map(|view| ScrollState::of(&view)));
+    Effect::new(move |before: Option<Option<ScrollState>>| {
         let before = before.flatten();
-        let news = news.get().map(|news| news.after(before));
-        if let (Some(news), Some(column)) = (news, column.get()) {
+        let state = state.get().map(|state| state.after(before));
+        if let (Some(state), Some(column)) = (state, column.get()) {
             // After the new parts have been drawn.
             request_animation_frame(move || {
-                news.show(before, &column);
+                state.show(before, &column);
                 look();
             });
         }
-        news
+        state
     });
     view! {
         <section class="text" aria-label="Lesson">
             // Above the column, so that it is in view wherever the reader is.
-            {reactive_view(move || changed.get().then(|| changed_world(ctx)))}
-            <div class="read" class:still=ctx.reduced_motion node_ref=column on:scroll=move |_| look() data-testid="beat" tabindex="0" role="region" aria-label="This step">
-                {reactive_view(move || {
+            {move || changed.get().then(|| changed_world(player))}
+            <div class="read" class:still=player.reduced_motion node_ref=column on:scroll=move |_| look() data-testid="beat" tabindex="0" role="region" aria-label="This step">
+                {move || {
                     let waiting = heading.with(Option::is_none);
                     waiting.then(|| view! { <p class="quiet" role="status">"Loading the lesson…"</p> })
-                })}
-                <h2>{reactive_view(move || heading.get().map(|(_, _, title)| title))}</h2>
+                }}
+                <h2>{move || heading.get().map(|(_, _, title)| title)}</h2>
                 <p class="unseen" role="status" aria-live="polite" data-testid="beat-live">
-                    {reactive_view(move || heading.get().map(|(n, of, title)| format!("Step {} of {of}: {title}", n + 1)))}
+                    {move || heading.get().map(|(n, of, title)| format!("Step {} of {of}: {title}", n + 1))}
                 </p>
-                {reactive_view(move || {
+                {move || {
                     let step = heading.get().map(|(n, ..)| n);
-                    (0..count.get()).map(|n| part(ctx, lesson, here, step, n)).collect_view()
-                })}
-                {reactive_view(move || {
+                    (0..count.get()).map(|n| part(player, lesson, here, step, n)).collect_view()
+                }}
+                {move || {
                     let all = trouble.get().into_iter();
                     all.map(|why| view! { <p class="trouble">{why}</p> }).collect_view()
-                })}
+                }}
                 <Ending lesson=lesson/>
                 <CodePanel lesson=lesson/>
             </div>
-            {reactive_view(move || {
+            {move || {
                 let go = move |_| {
                     if let Some(column) = column.get_untracked() {
-                        read_on(&column);
+                        scroll_page_down(&column);
                     }
                 };
-                below.get().map(|what| view! { <button type="button" class="below" data-testid="below" on:click=on_click(go)>{what}" ↓"</button> })
-            })}
+                below.get().map(|what| view! { <button type="button" class="below" data-testid="below" on:click=go>{what}" ↓"</button> })
+            }}
         </section>
     }
 }
 
 /// Returns the note that the lesson has switched to its own cluster.
-fn changed_world(ctx: Ctx) -> AnyView {
-    let back = move |_| ctx.send(PlayerCommand::Undo);
+fn changed_world(player: PlayerHandle) -> impl IntoView {
+    let back = move |_| player.dispatch(PlayerCommand::Undo);
     view! {
         <p class="own-cluster" role="status" data-testid="changed">
             "Your changes don't fit this step, so the lesson goes on without them. "
-            <button type="button" class="word" on:click=on_click(back)>"Bring them back"</button>
+            <button type="button" class="word" on:click=back>"Bring them back"</button>
         </p>
     }
 }
 
 /// Draws a part of the step. It is drawn anew when it changes, not when another one does.
 fn part(
-    ctx: Ctx,
-    lesson: Shown,
+    player: PlayerHandle,
+    lesson: CurrentLesson,
     here: Memo<Option<usize>>,
     step: Option<usize>,
     n: usize,
-) -> AnyView {
+) -> impl IntoView {
     let item = Memo::new(move |_| {
         let view = lesson.get().filter(|view| Some(view.step) == step)?;
         let wants = |item: &LessonItem| matches!(item, LessonItem::Ask(_) | LessonItem::Goal(_));
@@ -119,15 +118,15 @@ fn part(
         Some((view.items.get(n)?.clone(), is_old))
     });
     view! {
-        <div class="part" class:here=reactive_attr(move || here.get() == Some(n))>
-            {reactive_view(move || item.get().map(|(item, is_old)| parts::draw(ctx, item, is_old)))}
+        <div class="part" class:here=move || here.get() == Some(n)>
+            {move || item.get().map(|(item, is_old)| parts::draw(player, item, is_old))}
         </div>
     }
 }
 
 /// The state of the text that decides what to scroll to.
 #[derive(Debug, Clone, Copy, PartialEq)]
-struct News {
+struct ScrollState {
     step: usize,
     items: usize,
     answered: usize,
@@ -140,7 +139,7 @@ struct News {
     unread: usize,
 }
 
-impl News {
+impl ScrollState {
     fn of(view: &LessonView) -> Self {
         let answered =
             |item: &&LessonItem| matches!(item, LessonItem::Ask(ask) if ask.verdict.is_some());
@@ -194,7 +193,7 @@ impl News {
             part_at(column, last)
         };
         if let (Some(first), Some(last)) = (first, last) {
-            bring(column, &first, &last);
+            scroll_to(column, &first, &last);
         }
     }
 }
@@ -205,7 +204,7 @@ fn part_at(column: &web_sys::HtmlElement, n: usize) -> Option<web_sys::Element> 
 }
 
 /// Scrolls to the range between two elements; the first is visible in any case.
-fn bring(column: &web_sys::HtmlElement, first: &web_sys::Element, last: &web_sys::Element) {
+fn scroll_to(column: &web_sys::HtmlElement, first: &web_sys::Element, last: &web_sys::Element) {
     let edge = column.get_bounding_client_rect();
     let now = f64::from(column.scroll_top());
     let top = first.get_bounding_client_rect().top() - edge.top() + now - MARGIN;
@@ -236,7 +235,7 @@ fn open_part(column: &web_sys::HtmlElement) -> Option<web_sys::Element> {
 }
 
 /// Scrolls down by one page.
-fn read_on(column: &web_sys::HtmlElement) {
+fn scroll_page_down(column: &web_sys::HtmlElement) {
     let page = f64::from(column.client_height()) - 3.0 * MARGIN;
     column.set_scroll_top(column.scroll_top() + page as i32);
 }
@@ -246,7 +245,7 @@ pub(super) fn show_open_part() -> Option<web_sys::Element> {
     let column = document().query_selector(".read").ok().flatten()?.dyn_into().ok()?;
     let open = open_part(&column)?;
     let hint = open.query_selector(".hint").ok().flatten();
-    bring(&column, hint.as_ref().unwrap_or(&open), &open);
+    scroll_to(&column, hint.as_ref().unwrap_or(&open), &open);
     Some(open)
 }
 

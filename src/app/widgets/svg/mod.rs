@@ -11,7 +11,6 @@ use leptos::svg::G;
 
 use layer::Layer;
 
-use crate::app::erased::{effect, view};
 pub(crate) use shape::{Shape, classes};
 
 /// A group that always shows these shapes.
@@ -24,7 +23,7 @@ pub(crate) fn Drawing(
     class: &'static str,
 ) -> impl IntoView {
     let group = NodeRef::<G>::new();
-    effect(move |layer: Option<Option<Layer>>| {
+    Effect::new(move |layer: Option<Option<Layer>>| {
         let root = group.get();
         let mut layer = layer.flatten().or_else(|| Some(Layer::new(root?.into())))?;
         layer.show(shapes());
