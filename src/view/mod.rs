@@ -19,6 +19,7 @@ mod lesson_panel;
 pub mod model;
 pub mod player;
 pub mod query;
+pub mod shapes;
 pub mod stage;
 
 pub use base::entity::Entity;

@@ -2,7 +2,7 @@
 
 pub(crate) mod clipboard;
 pub(crate) mod download;
-pub(crate) mod entity_id;
+
 pub(crate) mod focus;
 pub(crate) mod theme;
 pub(crate) mod url_options;

@@ -5,7 +5,6 @@ use leptos::prelude::*;
 use crate::view::model::{Caption as CaptionModel, CaptionSpan};
 use crate::view::{PlayerCommand, Token};
 
-use crate::app::browser::entity_id::{entity_of, id_of};
 use crate::app::state::handle::PlayerHandle;
 
 /// The caption line.
@@ -41,11 +40,8 @@ fn part(player: PlayerHandle, span: &CaptionSpan) -> AnyView {
         CaptionSpan::Code(text) => return view! { <code>{text.clone()}</code> }.into_any(),
         CaptionSpan::Entity { entity, text } => (entity, text.clone()),
     };
-    let hover = move |id: Option<String>| {
-        player.dispatch(PlayerCommand::Hover(id.as_deref().and_then(entity_of)));
-    };
-    let id = id_of(entity);
-    let (enter, focus, click) = (id.clone(), id.clone(), id);
+    let hover = move |entity| player.dispatch(PlayerCommand::Hover(entity));
+    let (enter, focus, click) = (entity.clone(), entity.clone(), entity.clone());
     view! {
         <button
             type="button"
@@ -54,7 +50,7 @@ fn part(player: PlayerHandle, span: &CaptionSpan) -> AnyView {
             on:pointerleave=move |_| hover(None)
             on:focus=move |_| hover(Some(focus.clone()))
             on:blur=move |_| hover(None)
-            on:click=move |_| player.select(entity_of(&click))
+            on:click=move |_| player.select(Some(click.clone()))
         >
             {text}
         </button>

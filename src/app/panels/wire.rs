@@ -7,7 +7,6 @@ use wasm_bindgen::JsCast;
 use crate::view::base::format::count;
 use crate::view::{Entity, PlayerCommand};
 
-use crate::app::browser::entity_id::id_of;
 use crate::app::state::handle::PlayerHandle;
 
 /// The height of the upper edge in which lines fade, in pixels: see the style sheet.
@@ -57,7 +56,7 @@ pub(crate) fn Wire() -> impl IntoView {
                                         class="wire__line"
                                         class:hot=line.highlighted
                                         class:now=line.now
-                                        data-entity=id_of(&Entity::Event(event))
+                                        data-entity=Entity::Event(event).id()
                                         title=format!("{} to {}, {}", line.from, line.to, count(line.bytes as u64, "byte"))
                                         on:click=move |_| player.select(Some(Entity::Event(event)))
                                         on:pointerenter=move |_| {

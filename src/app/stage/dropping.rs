@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use crate::app::browser::entity_id::entity_of;
 use crate::app::state::handle::PlayerHandle;
+use crate::view::Entity;
 
 /// The state of a drag.
 #[derive(Clone, Copy)]
@@ -67,7 +67,7 @@ impl Dropping {
         }
         let Some(data) = event.data_transfer().filter(has_files) else { return };
         event.prevent_default();
-        let store = store_under(event).and_then(|id| entity_of(&id));
+        let store = store_under(event).and_then(|id| Entity::from_id(&id));
         if let (Some(store), Some(files)) = (store, data.files()) {
             player.dropped_files.set(Some((store, files)));
         }

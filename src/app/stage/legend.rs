@@ -5,37 +5,11 @@ use leptos::prelude::*;
 use crate::view::model::{Entry, Legend as LegendModel, Sign};
 use crate::view::{Class, PlayerCommand};
 
-use super::shape_path;
 use crate::app::actions::faults::FaultList;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 use crate::app::widgets::popover::Popover;
-
-/// Returns a small picture of a sign: its outline and its classes.
-const fn picture(sign: Sign) -> (&'static str, &'static str) {
-    match sign {
-        Sign::Leader => ("M-5.5 4l1.8-8 3.7 4.5L3.7-4l1.8 8z", "sign crown"),
-        Sign::ClusterLeader => {
-            ("M0-5.5l1.6 3.4 3.7.5-2.7 2.6.7 3.7L0 3l-3.3 1.7.7-3.7-2.7-2.6 3.7-.5z", "sign crown")
-        }
-        Sign::Copy => ("M-6-1.2h12v2.4h-12z", "sign level"),
-        Sign::Dead => ("M-4.5-4.5l9 9M4.5-4.5l-9 9", "sign fault"),
-        Sign::Paused => ("M-6 4.5l3-9M-1.5 4.5l3-9M3 4.5l3-9", "sign hatch"),
-        Sign::Consumer => ("M0-5l5 9h-10z", "sign crown"),
-        Sign::AckPending => ("M-5.5-5.5h11v11h-5", "sign hatch"),
-        Sign::Acknowledged => ("M-6 2.5h12", "sign acked"),
-        Sign::Cut => ("M-7 0h4M3 0h4M-3-4v8M3-4v8", "sign fault"),
-        Sign::Flow => ("M-7 0h9M1.5-3.5l5 3.5-5 3.5z", "sign flow"),
-        Sign::Damaged => ("M-5-5h10V5H-5zM1.5-5l-3 4h3l-3 6", "sign fault marker"),
-        Sign::Kept => ("M-5-5h6l4 4v6h-10z", "sign flow"),
-        Sign::Appended => ("M-5-5h10V5H-5z", "sign appended"),
-        Sign::Removed => ("M-5-5h10V5H-5z", "sign removed"),
-        Sign::Old => ("M-5-5h10V5H-5z", "sign old"),
-        Sign::Marker => ("M-5-5h10V5H-5z", "sign marker"),
-        Sign::Orphan => ("M-5-5h10V5H-5zM-3 3l6-6", "sign fault marker"),
-        Sign::Lost => ("M0-5.5a5.5 5.5 0 1 0 .1 0zM-2.5-2.5l5 5M2.5-2.5l-5 5", "sign fault"),
-    }
-}
+use crate::view::shapes::{shape_path, sign_path};
 
 /// The button that opens the legend and the traffic filter.
 #[component]
@@ -197,7 +171,7 @@ fn sample(class: Class) -> impl IntoView {
 }
 
 fn sign(of: Sign) -> impl IntoView {
-    let (d, class) = picture(of);
+    let (d, class) = sign_path(of);
     view! {
         <svg class="sample" viewBox="-7 -7 14 14" width="12" height="12" aria-hidden="true">
             <path class=class d=d></path>

@@ -10,30 +10,23 @@ mod dropping;
 mod focus;
 pub(crate) mod legend;
 pub(crate) mod live_region;
-mod motion;
+
 pub(crate) mod play_area;
-mod topology;
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use crate::view::base::format::{px, rounded};
+use crate::view::base::format::px;
 use crate::view::model::{Rect, Stage as Picture};
-use crate::view::{Entity, PlayerCommand, Shape as Form};
+use crate::view::shapes::{background, motion, topology, view_box};
+use crate::view::{Entity, PlayerCommand};
 
 use super::actions::link_sliders::StageLinkSliders;
-use super::browser::entity_id::{entity_of, id_of};
 use super::state::handle::PlayerHandle;
 use super::state::overlays::Overlays;
 use super::state::viewport::is_narrow;
-use super::widgets::svg::{Drawing, Shape};
+use super::widgets::svg::Drawing;
 use dropping::Dropping;
-
-/// Returns a group that stands for a thing: it stays the same element, and a click on it finds the thing.
-pub(crate) fn lasting(entity: &Entity, class: String) -> Shape {
-    let id = id_of(entity);
-    Shape::new("g").keyed(id.clone()).with("class", class).with("data-entity", id)
-}
 
 /// The stage.
 #[component]
@@ -55,7 +48,7 @@ pub(crate) fn Stage(
     let hit = |event: &web_sys::Event| {
         let target = event.target()?.dyn_into::<web_sys::Element>().ok()?;
         let found = target.closest("[data-entity]").ok().flatten()?;
-        Some((entity_of(&found.get_attribute("data-entity")?)?, found))
+        Some((Entity::from_id(&found.get_attribute("data-entity")?)?, found))
     };
     let press = move |event: &web_sys::Event| {
         let target = event.target()?.dyn_into::<web_sys::Element>().ok()?;
@@ -64,7 +57,7 @@ pub(crate) fn Stage(
             return Some(PlayerCommand::Fold(cluster.parse().ok()?));
         }
         if let Some(stream) = button.get_attribute("data-switch") {
-            return Some(PlayerCommand::SwitchView(entity_of(&stream)?));
+            return Some(PlayerCommand::SwitchView(Entity::from_id(&stream)?));
         }
         let process = button.get_attribute("data-press")?.parse().ok()?;
         Some(PlayerCommand::Press(crate::kernel::ProcId(process)))
@@ -147,7 +140,7 @@ pub(crate) fn Stage(
             class:dropping=move || dropping.is_some_and(|dropping| dropping.files.get())
             role="group"
             aria-label="Play area"
-            viewBox=move || picture.with(|p| format!("0 0 {} {}", rounded(p.view.w.max(1.0), 0), rounded(p.view.h.max(1.0), 0)))
+            viewBox=move || picture.with(|picture| view_box(picture.view))
             class:cutting=move || overlays.cutting.get()
             on:click=on_click
             on:contextmenu=on_menu
@@ -193,16 +186,8 @@ pub(crate) fn Stage(
             }
             on:focusout=move |_| player.dispatch(PlayerCommand::Hover(None))
         >
-            <defs>
-                <pattern id="grid" width="28" height="28" patternUnits="userSpaceOnUse">
-                    <circle cx="14" cy="14" r="0.9" class="grid-dot"></circle>
-                </pattern>
-                <pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
-                    <line x1="0" y1="0" x2="0" y2="6" class="hatch-line"></line>
-                </pattern>
-            </defs>
-            <rect class="stage__grid" x="0" y="0" width="100%" height="100%" fill="url(#grid)"></rect>
-            <Drawing shapes=move || picture.with(|p| topology::topology(p, &tab_stop(p, &here.get()), &over()))/>
+            <Drawing shapes=background/>
+            <Drawing shapes=move || picture.with(|picture| topology(picture, &here.read(), &over()))/>
             {move || {
                 let (a, b) = line.get()?;
                 let d = format!("M{} {}L{} {}", px(a.x), px(a.y), px(b.x), px(b.y));
@@ -210,7 +195,7 @@ pub(crate) fn Stage(
                 Some(view! { <path class="stage__cut" class:copy=copies d=d></path> })
             }}
             <g aria-hidden="true">
-                <Drawing class="motion" shapes=move || player.model.with(|model| motion::motion(&model.motion))/>
+                <Drawing class="motion" shapes=move || player.model.with(|model| motion(&model.motion))/>
             </g>
             <StageLinkSliders/>
         </svg>
@@ -228,53 +213,4 @@ fn cluster_at(event: &web_sys::MouseEvent, picture: &Picture) -> Option<Entity> 
     let at = cut::place(event, picture)?;
     let here = Rect::new(at.x, at.y, 0.0, 0.0);
     picture.clusters.iter().find(|cluster| cluster.rect.contains(&here)).map(|c| c.entity.clone())
-}
-
-/// Returns the id of the part that Tab reaches: the last one with the focus if it still exists, else the
-/// first server.
-fn tab_stop(picture: &Picture, here: &str) -> String {
-    let links = picture.links.iter().map(|part| &part.entity);
-    let flows = picture.flows.iter().map(|part| &part.entity);
-    let servers = picture.servers.iter().map(|part| &part.entity);
-    let tapes = picture.tapes.iter().map(|part| &part.entity);
-    let apps = picture.apps.iter().map(|part| &part.entity);
-    let consumers = picture.tapes.iter().flat_map(|tape| &tape.consumers).map(|part| &part.entity);
-    let clusters = picture.clusters.iter().map(|part| &part.entity);
-    let all = || {
-        let first = servers.clone().chain(tapes.clone()).chain(consumers.clone());
-        let rest = apps.clone().chain(flows.clone()).chain(links.clone());
-        first.chain(rest).chain(clusters.clone())
-    };
-    all().map(id_of).find(|id| id == here).or_else(|| all().next().map(id_of)).unwrap_or_default()
-}
-
-/// Returns the outline of a shape around the origin, and whether it is filled.
-pub(crate) fn shape_path(shape: Form, r: f64) -> (String, bool) {
-    // A part of the radius.
-    let p = |part: f64| px(part * r);
-    let round = |part: f64| {
-        let (r, across) = (p(part), p(2.0 * part));
-        format!("M-{r} 0a{r} {r} 0 1 0 {across} 0a{r} {r} 0 1 0 -{across} 0z")
-    };
-    match shape {
-        Form::Disc => (round(1.0), true),
-        Form::Ring => (round(1.0), false),
-        Form::Dot => (round(0.55), true),
-        Form::Diamond => {
-            let out = p(1.15);
-            (format!("M0-{out}L{out} 0L0 {out}L-{out} 0z"), true)
-        }
-        Form::Cross => {
-            let r = px(r);
-            (format!("M-{r}-{r}L{r} {r}M{r}-{r}L-{r} {r}"), false)
-        }
-        Form::Square => {
-            let (half, whole) = (p(0.9), p(1.8));
-            (format!("M-{half}-{half}h{whole}v{whole}h-{whole}z"), true)
-        }
-        Form::Triangle | Form::HollowTriangle => {
-            let (tip, back, r) = (p(1.2), p(0.9), px(r));
-            (format!("M{tip} 0L-{back}-{r}L-{back} {r}z"), shape == Form::Triangle)
-        }
-    }
 }

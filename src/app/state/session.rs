@@ -7,7 +7,6 @@ use crate::lesson::link::Link;
 use crate::view::Entity;
 
 use super::progress::is_again;
-use crate::app::browser::entity_id::{entity_of, id_of};
 use crate::app::browser::theme::storage;
 use crate::app::browser::url_options::{UrlOptions, is_framed};
 
@@ -44,12 +43,12 @@ impl Kept {
         let mut parts = text.splitn(4, '\n');
         let link = Link::decode_own(parts.next()?).ok()?;
         let (position, panels) = (parts.next()?.parse().ok()?, parts.next()?.to_owned());
-        Some(Self { link, position, panels, selection: entity_of(parts.next()?) })
+        Some(Self { link, position, panels, selection: Entity::from_id(parts.next()?) })
     }
 
     /// Stores it for a reload of this tab, and as the last one of any tab. `address` is that of its page.
     pub(crate) fn keep(&self, address: &str) {
-        let selection = self.selection.as_ref().map(id_of).unwrap_or_default();
+        let selection = self.selection.as_ref().map(Entity::id).unwrap_or_default();
         let (link, position) = (self.link.encode(), self.position.to_string());
         let text = [&link, &position, &self.panels, &selection].map(String::as_str).join("\n");
         if let Ok(Some(of_tab)) = window().session_storage() {

@@ -1,6 +1,7 @@
 //! The vocabulary of this layer: entities, names, colours, classes of traffic, number formats.
 
 pub mod entity;
+mod entity_id;
 pub mod format;
 pub mod names;
 pub(crate) mod pace;

@@ -3,7 +3,7 @@
 use leptos::prelude::document;
 use web_sys::{Element, Node};
 
-use super::Shape;
+use crate::view::shapes::Shape;
 
 /// An element of the page, and the shape it shows.
 struct Drawn {
@@ -67,7 +67,7 @@ fn reconcile(parent: &Element, drawn: &mut Vec<Drawn>, shapes: Vec<Shape>) {
         } else {
             let _ = parent.insert_before(node, place.as_ref());
         }
-        drawn.push(now.give(shape));
+        drawn.push(now.update(shape));
     }
 }
 
@@ -83,7 +83,7 @@ fn create(parent: &Element, shape: &Shape) -> Option<Drawn> {
 
 impl Drawn {
     /// Updates the element to show a shape, by changing only the differences.
-    fn give(mut self, mut shape: Shape) -> Self {
+    fn update(mut self, mut shape: Shape) -> Self {
         for (name, value) in &shape.attributes {
             let had = self.shape.attributes.iter().find(|(other, _)| other == name);
             if had.is_none_or(|(_, old)| old != value) {

@@ -4,14 +4,13 @@
 //! views made from lists set every attribute anew each time, which loses the focus.
 
 mod layer;
-mod shape;
 
 use leptos::prelude::*;
 use leptos::svg::G;
 
 use layer::Layer;
 
-pub(crate) use shape::{Shape, classes};
+use crate::view::shapes::Shape;
 
 /// A group that always shows these shapes.
 #[component]

@@ -4,12 +4,11 @@ use crate::view::base::format::{px, rounded};
 use crate::view::model::{Motion, Packet, Point, Pulse, Rect, Ring, Running};
 use crate::view::{Entity, Shape as Form};
 
-use super::{lasting, shape_path};
-use crate::app::browser::entity_id::id_of;
-use crate::app::widgets::svg::{Shape, classes};
+use super::shape::{Shape, classes};
+use super::symbols::shape_path;
 
 /// Draws the moving layer.
-pub(crate) fn motion(motion: &Motion) -> Vec<Shape> {
+pub fn motion(motion: &Motion) -> Vec<Shape> {
     let rings = motion.rings.iter().map(ring);
     let pulses = motion.pulses.iter().map(pulse);
     let expiries = motion.expiries.iter().map(expiry);
@@ -21,28 +20,28 @@ fn ring(ring: &Ring) -> Shape {
     let rect = ring.rect.grow(1.5);
     let whole = Shape::rect("ring__whole", rect, 4.5);
     let left = Shape::rect("ring__left", rect, 4.5)
-        .with("pathLength", "100")
-        .with("stroke-dasharray", format!("{} 100", px(ring.left * 100.0)));
+        .attr("pathLength", "100")
+        .attr("stroke-dasharray", format!("{} 100", px(ring.left * 100.0)));
     let times = ring.deliveries.saturating_sub(1).min(4);
     let dots = (0..times).map(|n| {
         let at = Point::new(ring.rect.right() - 3.0 - 5.0 * n as f64, ring.rect.y + 2.5);
-        Shape::circle(at, 2.2).with("class", "ring__again")
+        Shape::circle(at, 2.2).attr("class", "ring__again")
     });
     Shape::group(if ring.queued { "ring queued" } else { "ring" })
-        .keyed(format!("ring {}", id_of(&ring.message)))
-        .holds(whole)
-        .holds(left)
-        .holds_all(dots)
+        .key(format!("ring {}", ring.message.id()))
+        .child(whole)
+        .child(left)
+        .children(dots)
 }
 
 /// Draws a bar that shrinks, and the time left.
 fn expiry(running: &Running) -> Shape {
     let left = Rect { w: running.bar.w * running.left, ..running.bar };
     Shape::group("expiry")
-        .keyed(format!("expiry {}", id_of(&running.message)))
-        .holds(Shape::rect("expiry__whole", running.bar, 1.5))
-        .holds(Shape::rect("expiry__left", left, 1.5))
-        .holds(Shape::label(&running.label))
+        .key(format!("expiry {}", running.message.id()))
+        .child(Shape::rect("expiry__whole", running.bar, 1.5))
+        .child(Shape::rect("expiry__left", left, 1.5))
+        .child(Shape::label(&running.label))
 }
 
 fn pulse(pulse: &Pulse) -> Shape {
@@ -52,10 +51,10 @@ fn pulse(pulse: &Pulse) -> Shape {
         }
         None => {
             let ring = Shape::circle(pulse.at, pulse.radius + 14.0 * pulse.age);
-            ring.with("class", "pulse")
+            ring.attr("class", "pulse")
         }
     };
-    shape.with("stroke", pulse.tone.var()).share("opacity", (1.0 - pulse.age) * 0.8)
+    shape.attr("stroke", pulse.tone.var()).fraction_attr("opacity", (1.0 - pulse.age) * 0.8)
 }
 
 fn packet(packet: &Packet) -> Shape {
@@ -65,10 +64,10 @@ fn packet(packet: &Packet) -> Shape {
     let (d, filled) = shape_path(packet.shape, size);
     let fill = if filled { tone.clone() } else { "none".to_owned() };
     let tail = tail(packet, size * 0.72)
-        .map(|d| Shape::path("packet__tail", d).with("fill", tone.clone()));
+        .map(|d| Shape::path("packet__tail", d).attr("fill", tone.clone()));
     let tag = packet.tag.as_ref().map(|tag| {
-        let plate = Shape::rect("tag", tag.rect, 5.0).with("stroke", tone.clone());
-        Shape::group("packet__tag").holds(plate).holds(Shape::label(&tag.label))
+        let plate = Shape::rect("tag", tag.rect, 5.0).attr("stroke", tone.clone());
+        Shape::group("packet__tag").child(plate).child(Shape::label(&tag.label))
     });
     // Only shapes with a direction are turned.
     let ahead = match packet.shape {
@@ -84,18 +83,18 @@ fn packet(packet: &Packet) -> Shape {
         px(x),
         px(y)
     );
-    let glow = Shape::circle(packet.at, size * 1.9).with("opacity", "0.17");
+    let glow = Shape::circle(packet.at, size * 1.9).attr("opacity", "0.17");
     let marks = [("held", packet.held), ("hot", packet.highlighted)];
-    lasting(&Entity::Event(packet.sent), classes("packet", &marks))
-        .holds_all(tail)
-        .holds(glow.with("fill", tone.clone()))
-        .holds(
+    Shape::entity(&Entity::Event(packet.sent), classes("packet", &marks))
+        .children(tail)
+        .child(glow.attr("fill", tone.clone()))
+        .child(
             Shape::path("packet__shape", d)
-                .with("transform", turn)
-                .with("fill", fill)
-                .with("stroke", tone),
+                .attr("transform", turn)
+                .attr("fill", fill)
+                .attr("stroke", tone),
         )
-        .holds_all(tag)
+        .children(tag)
 }
 
 /// Returns the outline of a packet's tail: as wide as the packet at its front, a point at its end.

@@ -1,0 +1,24 @@
+//! Turns the view model into shapes: trees of SVG elements as plain data. The page puts them into the DOM;
+//! nothing here needs a browser.
+//!
+//! The stage is [`background`], [`topology`] and [`motion()`], in this order. Colours and most strokes come
+//! from the style sheets, by class.
+
+mod apps;
+mod clusters;
+mod diagram;
+mod icon;
+mod links;
+mod motion;
+mod servers;
+mod shape;
+mod stage;
+mod streams;
+mod symbols;
+
+pub use diagram::diagram;
+pub use icon::Icon;
+pub use motion::motion;
+pub use shape::{Shape, view_box};
+pub use stage::{background, topology};
+pub use symbols::{shape_path, sign_path};
