@@ -1,6 +1,6 @@
 //! The pure presentation model: everything the page shows, computed as plain data.
 //!
-//! A [`Player`] owns the history of a world and decides which moment is shown; [`Frame`] is that moment,
+//! A [`Player`] owns the history of a world and decides which moment is shown; [`ViewModel`] is that moment,
 //! ready to be drawn: shapes with coordinates, words, states, no engine types beyond identities. Nothing here
 //! touches a browser, so all of it is tested natively. Floats are fine in this layer: nothing computed here
 //! ever flows back into the engine.
@@ -26,6 +26,6 @@ pub use base::entity::Entity;
 pub use base::palette::Token;
 pub use base::traffic_class::{Class, Shape};
 pub use model::lesson::LessonView;
-pub use model::{Frame, LayoutHints, Pace};
+pub use model::{LayoutHints, Pace, ViewModel};
 pub use player::command::{LessonCommand, PlayerCommand};
 pub use player::{LONGEST_WAIT_MS, Pacing, Player, Wait, is_talk, pacing};

@@ -178,7 +178,7 @@ fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
     let mut player = Player::new(begin().world);
     for (width, height) in [(796.0, 452.0), (820.0, 414.0), (390.0, 471.0)] {
         player.command(PlayerCommand::SetHints(LayoutHints { width, height, ..player.view.hints }));
-        let stage = player.frame().stage;
+        let stage = player.view_model().stage;
         assert!(stage.clusters.iter().all(|c| c.fold.as_ref().is_some_and(|fold| fold.folded)));
         assert_eq!(stage.tapes.len(), 20, "a line for every stream");
         assert_eq!(stage.servers.len(), 10);
@@ -191,19 +191,19 @@ fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
     player.command(PlayerCommand::Play);
     for _ in 0..600 {
         player.tick(16.0);
-        crossed += player.frame().motion.packets.len();
+        crossed += player.view_model().motion.packets.len();
     }
     assert!(crossed > 20, "packets are seen on their way between summaries: {crossed}");
     player.command(PlayerCommand::Pause);
     player.command(PlayerCommand::Fold(1));
-    let stage = player.frame().stage;
+    let stage = player.view_model().stage;
     let folded: Vec<bool> =
         stage.clusters.iter().map(|c| c.fold.as_ref().unwrap().folded).collect();
     assert_eq!(folded, [true, false, true, true]);
     let leafs = stage.links.iter().filter(|l| l.kind == LinkKind::Leaf).count();
     assert_eq!(leafs, 5, "the unfolded region has a line for each of its servers");
     player.command(PlayerCommand::Fold(1));
-    assert!(player.frame().stage.clusters[1].fold.as_ref().unwrap().folded);
+    assert!(player.view_model().stage.clusters[1].fold.as_ref().unwrap().folded);
 }
 
 #[test]
@@ -211,7 +211,7 @@ fn a_summary_tells_what_is_wrong() {
     let mut clusters = begin();
     clusters.pass(Span::secs(10));
     let mut player = Player::new(clusters.world);
-    let said = |player: &mut Player, n: usize| player.frame().stage.clusters[n].a11y.clone();
+    let said = |player: &mut Player, n: usize| player.view_model().stage.clusters[n].a11y.clone();
     assert!(said(&mut player, 2).contains("3/3 up, 6 streams, 6 apps"), "{}", said(&mut player, 2));
     player.command(PlayerCommand::Act(CRASH.at("ap-south")));
     assert!(said(&mut player, 2).contains("0/3 up"), "{}", said(&mut player, 2));
@@ -222,7 +222,7 @@ fn a_summary_tells_what_is_wrong() {
         player.tick(90.0);
     }
     assert!(said(&mut player, 0).contains("no contact: 1"), "{}", said(&mut player, 0));
-    let stage = player.frame().stage;
+    let stage = player.view_model().stage;
     let mirror = stage.tapes.iter().find(|t| t.name.text == "ORDERS-AP").unwrap();
     assert!(mirror.a11y.contains("no contact"), "{}", mirror.a11y);
 }

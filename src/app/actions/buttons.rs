@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::view::Entity;
-use crate::view::actions::table::Offer;
+use crate::view::actions::table::MenuAction;
 
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
@@ -40,7 +40,7 @@ pub(crate) fn action_buttons(player: PlayerHandle, entity: &Entity) -> impl Into
 pub(crate) fn button(
     player: PlayerHandle,
     label: String,
-    offer: Offer,
+    offer: MenuAction,
     entity: &Entity,
 ) -> impl IntoView + use<> {
     let overlays = expect_context::<Overlays>();

@@ -6,7 +6,7 @@
 
 use leptos::prelude::*;
 
-use crate::view::model::{Choice, Dial};
+use crate::view::model::{FaultLevel, FaultLevels};
 
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
@@ -15,7 +15,7 @@ use crate::app::widgets::icon::Icon;
 /// Returns the rows. A press in a menu closes it.
 pub(crate) fn fault_levels(player: PlayerHandle, menu: Option<Overlays>) -> impl IntoView {
     let in_menu = menu.is_some();
-    let now = Memo::new(move |_| player.model.read().faults.dials.clone());
+    let now = Memo::new(move |_| player.model.read().faults.levels.clone());
     // The choices, without the parts that change by themselves.
     let offered = Memo::new(move |_| {
         let mut dials = now.get();
@@ -25,11 +25,11 @@ pub(crate) fn fault_levels(player: PlayerHandle, menu: Option<Overlays>) -> impl
         dials
     });
     let state = move |dial: usize, choice: usize| {
-        let choice = |dials: &Vec<Dial>| dials.get(dial)?.choices.get(choice).cloned();
+        let choice = |dials: &Vec<FaultLevels>| dials.get(dial)?.choices.get(choice).cloned();
         now.with(choice).map_or((false, None), |choice| (choice.on, choice.refused))
     };
-    let row = move |(d, dial): (usize, Dial)| {
-        let value = |(c, Choice { text, fault, input, .. }): (usize, Choice)| {
+    let row = move |(d, dial): (usize, FaultLevels)| {
+        let value = |(c, FaultLevel { text, fault, input, .. }): (usize, FaultLevel)| {
             let label = format!("{} {text}", dial.name);
             let state = Memo::new(move |_| state(d, c));
             let on = move |here: bool| here.then(|| state.with(|(on, _)| on.to_string()));

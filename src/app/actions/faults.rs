@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use crate::view::model::Broken;
+use crate::view::model::ActiveFault;
 use crate::world::Input;
 use crate::world::faults::{CRASH, partition};
 
@@ -18,7 +18,7 @@ use crate::app::widgets::popover::Popover;
 pub(crate) fn FaultList() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let overlays = expect_context::<Overlays>();
-    let broken = Memo::new(move |_| player.model.read().faults.broken.clone());
+    let broken = Memo::new(move |_| player.model.read().faults.active.clone());
     let parties = Memo::new(move |_| player.model.read().faults.parties.clone());
     let ticked = RwSignal::new(Vec::<String>::new());
     let done = RwSignal::new(0_u32);
@@ -132,12 +132,12 @@ pub(crate) fn FaultList() -> impl IntoView {
 
 /// Returns the active faults. The panel closes when one is selected or the last one is healed; until then,
 /// the next one can be healed.
-fn list(player: PlayerHandle, broken: Vec<Broken>, done: RwSignal<u32>) -> AnyView {
+fn list(player: PlayerHandle, broken: Vec<ActiveFault>, done: RwSignal<u32>) -> AnyView {
     let is_last = broken.len() == 1;
     if broken.is_empty() {
         return view! { <p class="quiet">"Nothing is broken."</p> }.into_any();
     }
-    let rows = broken.into_iter().map(|Broken { text, entity, mend }| {
+    let rows = broken.into_iter().map(|ActiveFault { text, entity, heal_inputs }| {
         let label = format!("Heal: {text}");
         let show = move |_| {
             player.select(Some(entity.clone()));
@@ -146,10 +146,10 @@ fn list(player: PlayerHandle, broken: Vec<Broken>, done: RwSignal<u32>) -> AnyVi
         view! {
             <li>
                 <button type="button" class="entity" on:click=show>{text}</button>
-                {(!mend.is_empty())
+                {(!heal_inputs.is_empty())
                     .then(|| {
                         let heal = move |_| {
-                            mend.iter().for_each(|input| player.apply_input(input.clone()));
+                            heal_inputs.iter().for_each(|input| player.apply_input(input.clone()));
                             if is_last {
                                 done.update(|n| *n += 1);
                             }

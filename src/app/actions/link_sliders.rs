@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 
 use crate::view::base::format::px;
-use crate::view::model::{Property, SLIDERS, Tuner as Picture};
+use crate::view::model::{LinkProperty, LinkSliders as Picture, SLIDERS};
 
 use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::drag_number::drag_number;
@@ -30,7 +30,7 @@ pub(crate) fn LinkSliders() -> impl IntoView {
                     view! {
                         <section class="knobs tuner" data-testid="tuner" aria-label=name>
                             <h3 class="kick">{title}</h3>
-                            {Property::ALL.map(|property| slider(player, tuner, property, "link")).collect_view()}
+                            {LinkProperty::ALL.map(|property| slider(player, tuner, property, "link")).collect_view()}
                             {reset(player, tuner)}
                         </section>
                     }
@@ -54,7 +54,7 @@ pub(crate) fn StageLinkSliders() -> impl IntoView {
                 .get()
                 .filter(|_| drawn.get())
                 .map(|title| {
-                    let [first, rest @ ..] = Property::ALL;
+                    let [first, rest @ ..] = LinkProperty::ALL;
                     let name = title.clone();
                     view! {
                         <foreignObject
@@ -90,7 +90,7 @@ pub(crate) fn StageLinkSliders() -> impl IntoView {
 type Current = Memo<Option<std::sync::Arc<Picture>>>;
 
 fn current(player: PlayerHandle) -> Current {
-    Memo::new(move |_| player.model.read().tuner.clone())
+    Memo::new(move |_| player.model.read().sliders.clone())
 }
 
 /// Returns the title: the elements stay as long as it does not change.
@@ -102,7 +102,7 @@ fn title(tuner: Current) -> Memo<Option<String>> {
 fn slider(
     player: PlayerHandle,
     tuner: Current,
-    property: Property,
+    property: LinkProperty,
     where_: &'static str,
 ) -> impl IntoView {
     let steps =

@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 
 use crate::view::base::format::px;
-use crate::view::model::{CellKind, Holding, HoldingCell, ShownAs};
+use crate::view::model::{CellKind, EntryCell, ShownAs, StoredEntry};
 use crate::view::{Entity, PlayerCommand};
 
 use crate::app::actions::buttons::action_buttons;
@@ -39,7 +39,7 @@ pub(crate) fn view_switch(player: PlayerHandle, stream: Entity, shown: ShownAs) 
 pub(crate) fn entries(
     player: PlayerHandle,
     objects: bool,
-    rows: Vec<Holding>,
+    rows: Vec<StoredEntry>,
     more: usize,
     empty: &'static str,
 ) -> impl IntoView {
@@ -60,7 +60,7 @@ pub(crate) fn entries(
     }
 }
 
-fn entry(player: PlayerHandle, row: Holding) -> impl IntoView {
+fn entry(player: PlayerHandle, row: StoredEntry) -> impl IntoView {
     let left_out = row.left_out;
     // A key or object is known by its newest message.
     let newest = row.cells.last().filter(|cell| cell.kind != CellKind::Orphan);
@@ -101,15 +101,15 @@ fn entry(player: PlayerHandle, row: Holding) -> impl IntoView {
     }
 }
 
-fn cell(player: PlayerHandle, cell: HoldingCell) -> impl IntoView {
+fn cell(player: PlayerHandle, cell: EntryCell) -> impl IntoView {
     let class = match cell.kind {
-        CellKind::Live | CellKind::Kept | CellKind::Damaged => "strip__cell hold live",
+        CellKind::Live | CellKind::Retained | CellKind::Damaged => "strip__cell hold live",
         CellKind::Old => "strip__cell hold",
         CellKind::Tombstone => "strip__cell hold tombstone",
         CellKind::Orphan => "strip__cell hold orphan",
         CellKind::Gap | CellKind::Appended | CellKind::Lost => "strip__cell other",
     };
-    let HoldingCell { entity, text, a11y, .. } = cell;
+    let EntryCell { entity, text, a11y, .. } = cell;
     view! {
         <button
             type="button"

@@ -22,7 +22,7 @@ pub(crate) fn draw(player: PlayerHandle, section: Section) -> AnyView {
             let remark = if rows.is_empty() { Some(empty.to_owned()) } else { truncated };
             draw_table(player, title, remark, columns, rows).into_any()
         }
-        Section::Holdings { objects, rows, more, empty } => {
+        Section::Entries { objects, rows, more, empty } => {
             entries(player, objects, rows, more, empty).into_any()
         }
         Section::Log { members, rows, more, compacted } => {

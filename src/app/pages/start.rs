@@ -106,7 +106,7 @@ fn Hero() -> impl IntoView {
     crate::app::state::viewport::watch(player, stage, NodeRef::new());
     let transport = Memo::new(move |_| {
         let model = player.model.read();
-        let transport = &model.transport;
+        let transport = &model.playback;
         let nothing_to_come = transport.hop == 0 || transport.at_rest;
         (transport.playing, transport.at_head && nothing_to_come, transport.hop)
     });

@@ -14,7 +14,7 @@ use crate::app::widgets::popover::Popover;
 #[component]
 pub(crate) fn Branches() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let branches = Memo::new(move |_| player.model.read().transport.branches.clone());
+    let branches = Memo::new(move |_| player.model.read().playback.branches.clone());
     let chosen = RwSignal::new(0);
     let current = move |branches: &Vec<BranchInfo>| {
         let found = branches.iter().find(|branch| branch.current);

@@ -12,7 +12,7 @@ use crate::app::state::handle::PlayerHandle;
 #[component]
 pub(crate) fn Marks() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let marks = Memo::new(move |_| player.model.read().transport.milestones.clone());
+    let marks = Memo::new(move |_| player.model.read().playback.milestones.clone());
     // The text of the mark under the pointer, and its place.
     let (tooltip, at) = (RwSignal::new(None::<String>), RwSignal::new(String::new()));
     view! {

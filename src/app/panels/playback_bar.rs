@@ -59,7 +59,7 @@ const PACES: [(&str, &str, Pace); 9] = [
 #[component]
 pub(crate) fn PlaybackBar() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let transport = Memo::new(move |_| player.model.read().transport.clone());
+    let transport = Memo::new(move |_| player.model.read().playback.clone());
     let can_back = move || transport.with(|t| t.can_back);
     let at_head = move || transport.with(|t| t.at_head);
     let playing = move || transport.with(|t| t.playing);

@@ -19,7 +19,7 @@ use crate::app::widgets::icon::Icon;
 pub(crate) fn SceneInfo() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let stage = Memo::new(move |_| player.model.read().stage.clone());
-    let broken = Memo::new(move |_| !player.model.read().faults.broken.is_empty());
+    let broken = Memo::new(move |_| !player.model.read().faults.active.is_empty());
     let scene = player.scene();
     view! {
         <section class="sec">
@@ -89,7 +89,7 @@ fn StartAfresh() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let begun = Memo::new(move |_| {
         let model = player.model.read();
-        model.transport.end > model.transport.start
+        model.playback.end > model.playback.start
     });
     move || {
         begun.get().then(|| {

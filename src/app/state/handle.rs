@@ -14,10 +14,10 @@ use crate::kernel::ProcId;
 use crate::lesson::Lesson;
 use crate::lesson::link::{Link, SceneRef};
 use crate::view::actions::run_until;
-use crate::view::actions::table::{self, Offer};
+use crate::view::actions::table::{self, MenuAction};
 use crate::view::query::calls::{Calls, calls};
 use crate::view::query::files::{self, FilePanel};
-use crate::view::{Entity, Frame, Player, PlayerCommand};
+use crate::view::{Entity, Player, PlayerCommand, ViewModel};
 use crate::world::scenes::{self, Scene};
 use crate::world::{Input, Topology, TopologyError, World};
 
@@ -51,7 +51,7 @@ struct Engine {
 #[derive(Clone, Copy)]
 pub(crate) struct PlayerHandle {
     /// The frame to draw.
-    pub(crate) model: RwSignal<Arc<Frame>>,
+    pub(crate) model: RwSignal<Arc<ViewModel>>,
     /// The number of changes of the console's output.
     pub(crate) console_version: RwSignal<u64>,
     /// True if motion is reduced.
@@ -76,7 +76,7 @@ impl PlayerHandle {
     pub(crate) fn new(options: &UrlOptions, reduced_motion: bool) -> Result<Self, TopologyError> {
         let InitialWorld { mut player, scene, panels } = InitialWorld::new(options)?;
         player.command(PlayerCommand::SetReducedMotion(reduced_motion));
-        let model = RwSignal::new(Arc::new(player.frame()));
+        let model = RwSignal::new(Arc::new(player.view_model()));
         let (last_ms, looping, preparing) = (None, false, false);
         let engine = Engine { scene, player, last_ms, looping, preparing, panels };
         Ok(Self {
@@ -250,7 +250,7 @@ impl PlayerHandle {
 
     /// Returns the input that changes the latency of the selected link by one step: down if `less`, else up.
     pub(crate) fn latency_step(self, less: bool) -> Option<Input> {
-        self.model.with_untracked(|model| model.tuner.as_ref()?.step(less))
+        self.model.with_untracked(|model| model.sliders.as_ref()?.step(less))
     }
 
     /// Selects something.
@@ -304,8 +304,8 @@ impl PlayerHandle {
     }
 
     /// Returns the result of a client's download, once it has ended.
-    pub(crate) fn download_result(self, client: ProcId, op: OpId) -> Option<files::Got> {
-        self.engine.with_value(|engine| files::got(engine.player.world(), client, op))
+    pub(crate) fn download_result(self, client: ProcId, op: OpId) -> Option<files::Download> {
+        self.engine.with_value(|engine| files::download(engine.player.world(), client, op))
     }
 
     /// Returns the object that was downloaded by the console line typed at this position: its name and its
@@ -334,15 +334,15 @@ impl PlayerHandle {
     }
 
     /// Returns the actions that a thing offers, with their labels.
-    pub(crate) fn menu_actions(self, entity: &Entity) -> Vec<(String, Offer)> {
+    pub(crate) fn menu_actions(self, entity: &Entity) -> Vec<(String, MenuAction)> {
         self.engine.with_value(|engine| {
             let player = &engine.player;
-            table::offers(player.world(), entity, player.playback.timeline.console_client())
+            table::menu_actions(player.world(), entity, player.playback.timeline.console_client())
         })
     }
 
     /// Returns the form of an action.
-    pub(crate) fn form(self, offer: Offer, entity: &Entity) -> Option<Form> {
+    pub(crate) fn form(self, offer: MenuAction, entity: &Entity) -> Option<Form> {
         self.engine.with_value(|engine| {
             let player = &engine.player;
             table::form(
@@ -415,7 +415,7 @@ impl PlayerHandle {
     fn refresh(self) {
         let mut start = false;
         self.engine.update_value(|engine| {
-            self.model.set(Arc::new(engine.player.frame()));
+            self.model.set(Arc::new(engine.player.view_model()));
             if engine.player.is_active() && !engine.looping {
                 engine.looping = true;
                 engine.last_ms = None;
@@ -459,7 +459,7 @@ impl PlayerHandle {
             engine.player.tick(gap.clamp(0.0, LONGEST_GAP_MS));
             more = engine.player.is_active();
             engine.looping = more;
-            self.model.set(Arc::new(engine.player.frame()));
+            self.model.set(Arc::new(engine.player.view_model()));
         });
         self.console_version.update(|count| *count += 1);
         if more {

@@ -5,7 +5,7 @@ use wasm_bindgen::JsCast;
 
 use crate::console::Form;
 use crate::view::Entity;
-use crate::view::actions::table::Offer;
+use crate::view::actions::table::MenuAction;
 use crate::world::Input;
 
 use super::handle::PlayerHandle;
@@ -45,7 +45,7 @@ impl Overlays {
     }
 
     /// Does what a thing offers: at once, or once its form is filled in.
-    pub(crate) fn start_action(self, player: PlayerHandle, offer: Offer, entity: &Entity) {
+    pub(crate) fn start_action(self, player: PlayerHandle, offer: MenuAction, entity: &Entity) {
         self.close_menu();
         match player.form(offer, entity) {
             Some(form) if form.asks() => self.form.set(Some(form)),

@@ -48,13 +48,13 @@ fn crosses(link: &LinkLine, from: Point, to: Point) -> bool {
 mod tests {
     use super::*;
     use crate::view::LayoutHints;
-    use crate::view::layout::Places;
+    use crate::view::layout::Slots;
     use crate::view::stage;
     use crate::world::{World, scenes};
 
     fn one_order() -> Stage {
         let world = World::new(scenes::one_order()).unwrap();
-        stage::build(&world, &mut Places::new([3]), LayoutHints::default(), None, None, &[])
+        stage::build(&world, &mut Slots::new([3]), LayoutHints::default(), None, None, &[])
     }
 
     #[test]

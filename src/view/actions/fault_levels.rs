@@ -7,16 +7,16 @@ use crate::world::{Fault, FaultKind, Input, World};
 
 use crate::view::base::entity::Entity;
 use crate::view::base::format::brief;
-use crate::view::model::{ActionKind, Choice, Dial};
+use crate::view::model::{ActionKind, FaultLevel, FaultLevels};
 
 /// Returns the dials of a thing.
-pub(crate) fn dials(world: &World, entity: &Entity) -> Vec<Dial> {
+pub(crate) fn levels(world: &World, entity: &Entity) -> Vec<FaultLevels> {
     let Entity::Server(id) = entity else { return Vec::new() };
     let Some(server) = world.server(*id) else { return Vec::new() };
     let dial = |kind: &'static FaultKind| {
         let dial = kind.amount.dial()?;
         let choices = choices(world, kind, world.name(*id), dial.steps, kind.on(server));
-        Some(Dial { name: dial.label, kind: ActionKind::Fault(kind), choices })
+        Some(FaultLevels { name: dial.label, kind: ActionKind::Fault(kind), choices })
     };
     FAULTS.into_iter().filter_map(dial).collect()
 }
@@ -28,7 +28,7 @@ fn choices(
     process: &str,
     usual: &[i64],
     now: i64,
-) -> Vec<Choice> {
+) -> Vec<FaultLevel> {
     let mut values = usual.to_vec();
     values.push(now);
     values.sort_by_key(|value| *value);
@@ -37,7 +37,7 @@ fn choices(
         let fault = kind.fault(vec![process.to_owned()], value);
         let (text, input) = (text(&fault), Input::Fault(fault));
         let refused = world.check(&input).err().map(|why| why.to_string());
-        Choice { text, on: value == now, fault: value != 0, refused, input }
+        FaultLevel { text, on: value == now, fault: value != 0, refused, input }
     };
     values.into_iter().map(choice).collect()
 }
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
     use crate::kernel::Time;
     use crate::view::actions::faults::{build, mark, words};
-    use crate::view::base::names::Cast;
+    use crate::view::base::names::Names;
     use crate::world::faults::CLOCK;
     use crate::world::scenes;
 
@@ -72,19 +72,20 @@ mod tests {
         world
     }
 
-    fn dials(world: &World) -> Vec<Dial> {
-        build(world, Some(&Entity::Server(world.process(N2).unwrap()))).dials
+    fn levels(world: &World) -> Vec<FaultLevels> {
+        build(world, Some(&Entity::Server(world.process(N2).unwrap()))).levels
     }
 
     /// Returns the choices as text: the current one in brackets, impossible ones with a cross.
     fn texts(world: &World) -> Vec<String> {
-        let written = |choice: &Choice| match (choice.on, &choice.refused) {
+        let written = |choice: &FaultLevel| match (choice.on, &choice.refused) {
             (true, _) => format!("[{}]", choice.text),
             (_, Some(_)) => format!("×{}", choice.text),
             _ => choice.text.clone(),
         };
-        let texts = |dial: Dial| dial.choices.iter().map(written).collect::<Vec<_>>().join(" | ");
-        dials(world).into_iter().map(texts).collect()
+        let texts =
+            |dial: FaultLevels| dial.choices.iter().map(written).collect::<Vec<_>>().join(" | ");
+        levels(world).into_iter().map(texts).collect()
     }
 
     #[test]
@@ -93,13 +94,13 @@ mod tests {
         let server = healthy.process(N2).unwrap();
         let clock = "−1 h | −1 min | [correct] | +1 min | +1 h";
         assert_eq!(texts(&healthy), ["[no time] | 5 ms | 50 ms | 500 ms", clock]);
-        for dial in dials(&healthy) {
+        for dial in levels(&healthy) {
             let good: Vec<_> = dial.choices.iter().filter(|choice| !choice.fault).collect();
             assert!(matches!(good[..], [one] if one.on), "{}", dial.name);
             for choice in dial.choices.iter().filter(|choice| choice.fault) {
                 let mut world = healthy.clone();
                 world.give(&choice.input).unwrap();
-                let said = words(Cast::new(&world), &world.faults(), server);
+                let said = words(Names::new(&world), &world.faults(), server);
                 assert!(matches!(&said[..], [one] if one.ends_with(&choice.text)), "{said:?}");
                 world.give(&good[0].input).unwrap();
                 assert_eq!(world.faults(), []);
@@ -112,7 +113,7 @@ mod tests {
     fn a_value_that_cannot_be_yet_says_why() {
         let young = world(Span::secs(90));
         assert_eq!(texts(&young)[1], "×−1 h | −1 min | [correct] | +1 min | +1 h");
-        let hour = &dials(&young)[1].choices[0];
+        let hour = &levels(&young)[1].choices[0];
         assert!(hour.refused.as_ref().is_some_and(|why| why.contains("when the simulation began")));
     }
 
@@ -120,7 +121,7 @@ mod tests {
     fn what_was_set_otherwise_is_among_the_values_and_all_is_on_the_mark_where_there_is_room() {
         let mut world = world(Span::secs(100));
         let server = world.process(N2).unwrap();
-        let mut slower = dials(&world)[0].choices[1].input.clone();
+        let mut slower = levels(&world)[0].choices[1].input.clone();
         if let Input::Fault(fault) = &mut slower {
             fault.value = 20_000_000;
         }
@@ -128,7 +129,7 @@ mod tests {
         world.give(&CLOCK.set(N2, -90_000_000_000)).unwrap();
         assert_eq!(texts(&world)[0], "no time | 5 ms | [20 ms] | 50 ms | 500 ms");
         assert!(texts(&world)[1].contains("| [−1 min 30 s] | −1 min |"));
-        let mark = |width| mark(Cast::new(&world), &world.faults(), server, width);
+        let mark = |width| mark(Names::new(&world), &world.faults(), server, width);
         assert_eq!(mark(250.0).as_deref(), Some("disk 20 ms · clock −1 min 30 s"));
         assert_eq!(mark(120.0).as_deref(), Some("2 faults"));
     }

@@ -7,45 +7,49 @@ use crate::world::{Fault, FaultKind, Input, Node, World};
 
 use super::fault_levels;
 use crate::view::base::entity::Entity;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::layout::labels::plate;
-use crate::view::model::{Action, ActionKind, Broken, Faults, Point};
+use crate::view::model::{Action, ActionKind, ActiveFault, Faults, Point};
 use crate::view::query::partition::partitions;
 
 /// Returns everything about faults, with the actions for the selected thing.
 pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
-    let cast = Cast::new(world);
+    let names = Names::new(world);
     let faults = world.faults();
-    let between = |fault: &Fault| cut_between(cast, fault);
+    let between = |fault: &Fault| cut_between(names, fault);
     // The links between two clusters are one fault anyway.
     let inside = |n: &usize| faults.get(*n).is_some_and(|fault| between(fault).is_none());
-    let partitions = partitions(cast, &faults, (0..faults.len()).filter(inside).collect());
-    let broken = faults.iter().enumerate().filter_map(|(n, fault)| {
+    let partitions = partitions(names, &faults, (0..faults.len()).filter(inside).collect());
+    let active = faults.iter().enumerate().filter_map(|(n, fault)| {
         let clusters = between(fault);
         if let Some(part) = partitions.iter().find(|part| part.links.contains(&n)) {
             let heals = part.links.iter().filter_map(|link| faults.get(*link)?.heal());
             let text = part.text.clone();
             let is_first = part.links.iter().all(|link| n <= *link);
-            let entity = entity(cast, fault).filter(|_| is_first)?;
-            return Some(Broken { text, entity, mend: heals.collect() });
+            let entity = entity(names, fault).filter(|_| is_first)?;
+            return Some(ActiveFault { text, entity, heal_inputs: heals.collect() });
         }
         let alike = |other: &&Fault| clusters.is_some() && between(other) == clusters;
         if faults.iter().take(n).any(|other| alike(&other)) {
             return None;
         }
-        let entity = entity(cast, fault)?;
+        let entity = entity(names, fault)?;
         // A cable between two clusters is one fault, however many links use it.
         Some(match (clusters, faults.iter().filter(alike).count()) {
-            (Some((a, b)), 2..) => Broken {
-                text: format!("{} – {}: all links are cut", cast.cluster(a), cast.cluster(b)),
+            (Some((a, b)), 2..) => ActiveFault {
+                text: format!("{} – {}: all links are cut", names.cluster(a), names.cluster(b)),
                 entity,
-                mend: vec![Input::Heal {
-                    a: cast.cluster(a).to_owned(),
-                    b: cast.cluster(b).to_owned(),
+                heal_inputs: vec![Input::Heal {
+                    a: names.cluster(a).to_owned(),
+                    b: names.cluster(b).to_owned(),
                 }],
             },
-            _ => Broken { text: fault.state(), entity, mend: fault.heal().into_iter().collect() },
+            _ => ActiveFault {
+                text: fault.state(),
+                entity,
+                heal_inputs: fault.heal().into_iter().collect(),
+            },
         })
     });
     let processes = world.sim().slots().iter().enumerate();
@@ -58,27 +62,27 @@ pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
         };
         there.then(|| slot.name.to_string())
     });
-    let mut more = selection.map_or_else(Vec::new, |entity| more(cast, entity));
+    let mut more = selection.map_or_else(Vec::new, |entity| more(names, entity));
     more.retain(|action| world.check(&action.input).is_ok());
-    let dials = selection.map_or_else(Vec::new, |entity| fault_levels::dials(world, entity));
-    Faults { broken: broken.collect(), more, dials, parties: parties.collect() }
+    let levels = selection.map_or_else(Vec::new, |entity| fault_levels::levels(world, entity));
+    Faults { active: active.collect(), more, levels, parties: parties.collect() }
 }
 
 /// Returns the two clusters between which a link is cut.
-fn cut_between(cast: Cast<'_>, fault: &Fault) -> Option<(usize, usize)> {
-    let Entity::Link(a, b) = entity(cast, fault).filter(|_| *fault.kind == CUT)? else {
+fn cut_between(names: Names<'_>, fault: &Fault) -> Option<(usize, usize)> {
+    let Entity::Link(a, b) = entity(names, fault).filter(|_| *fault.kind == CUT)? else {
         return None;
     };
-    if !cast.is_server(a) || !cast.is_server(b) {
+    if !names.is_server(a) || !names.is_server(b) {
         return None;
     }
-    let (a, b) = (cast.world().cluster_of(a)?, cast.world().cluster_of(b)?);
+    let (a, b) = (names.world().cluster_of(a)?, names.world().cluster_of(b)?);
     (a != b).then_some((a.min(b), a.max(b)))
 }
 
 /// Returns the thing that a fault affects.
-fn entity(cast: Cast<'_>, fault: &Fault) -> Option<Entity> {
-    let world = cast.world();
+fn entity(names: Names<'_>, fault: &Fault) -> Option<Entity> {
+    let world = names.world();
     match (fault.kind.target, fault.at.as_slice()) {
         (Target::Cluster, _) => {
             let clusters = &world.topology().clusters;
@@ -86,13 +90,13 @@ fn entity(cast: Cast<'_>, fault: &Fault) -> Option<Entity> {
             at.map(Entity::Cluster)
         }
         (_, [a, b]) => Some(Entity::link(world.process(a)?, world.process(b)?)),
-        _ => world.process(fault.place()).map(|process| cast.entity(process)),
+        _ => world.process(fault.place()).map(|process| names.entity(process)),
     }
 }
 
 /// Returns the faults of a process, each in a word or two and with its value: "disk 50 ms".
-pub fn words(cast: Cast<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
-    let name = cast.world().name(process);
+pub fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
+    let name = names.world().name(process);
     let own = faults.iter().filter(|fault| fault.at.len() == 1 && fault.place() == name);
     let badges = own.filter(|fault| !fault.kind.badge.is_empty());
     badges.map(|fault| fault.kind.badge.replace("{value}", &fault_levels::text(fault))).collect()
@@ -100,8 +104,8 @@ pub fn words(cast: Cast<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
 
 /// Returns the faults of a process as the text of one plate; their number if they are wider than the plate
 /// may be.
-pub fn mark(cast: Cast<'_>, faults: &[Fault], process: ProcId, width: f64) -> Option<String> {
-    let words = words(cast, faults, process);
+pub fn mark(names: Names<'_>, faults: &[Fault], process: ProcId, width: f64) -> Option<String> {
+    let words = words(names, faults, process);
     let all = words.join(" · ");
     match words.len() {
         0 => None,
@@ -113,8 +117,8 @@ pub fn mark(cast: Cast<'_>, faults: &[Fault], process: ProcId, width: f64) -> Op
 }
 
 /// Returns the less usual actions for a thing.
-fn more(cast: Cast<'_>, entity: &Entity) -> Vec<Action> {
-    let world = cast.world();
+fn more(names: Names<'_>, entity: &Entity) -> Vec<Action> {
+    let world = names.world();
     let name = |id: &ProcId| world.name(*id).to_owned();
     match entity {
         Entity::Server(id) => {
@@ -129,10 +133,10 @@ fn more(cast: Cast<'_>, entity: &Entity) -> Vec<Action> {
         Entity::App(id) => offered(&[(On::App, world.client(*id).is_some())], &[name(id)], None),
         Entity::Stream { cluster, name } => {
             let replicated = world.stream(*cluster, name).is_some_and(|view| view.group.is_some());
-            let place = [cast.cluster(*cluster).to_owned()];
+            let place = [names.cluster(*cluster).to_owned()];
             offered(&[(On::Stream, replicated)], &place, Some(name))
         }
-        Entity::Cluster(cluster) => of_cluster(cast, *cluster),
+        Entity::Cluster(cluster) => of_cluster(names, *cluster),
         Entity::Link(a, b) => {
             let [low, high] = [name(a), name(b)];
             let mut all = offered(&[(On::Link, true)], &[low.clone(), high.clone()], None);
@@ -160,9 +164,9 @@ fn action(kind: &'static FaultKind, offer: &Offer, at: &[String], stream: Option
     Action { label, fault: true, kind: ActionKind::Fault(kind), input: Input::Fault(fault) }
 }
 
-fn of_cluster(cast: Cast<'_>, cluster: usize) -> Vec<Action> {
-    let world = cast.world();
-    let process = || cast.cluster(cluster).to_owned();
+fn of_cluster(names: Names<'_>, cluster: usize) -> Vec<Action> {
+    let world = names.world();
+    let process = || names.cluster(cluster).to_owned();
     let own = || world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(cluster));
     let any = |wanted| own().any(|(_, state, _)| state == wanted);
     let runs = own().any(|(_, state, _)| state != ProcState::Down);
@@ -205,11 +209,11 @@ mod tests {
             for action in offered {
                 let mut after = world.clone();
                 after.give(&action.input).unwrap();
-                let broken = build(&after, Some(&entity)).broken;
+                let active = build(&after, Some(&entity)).active;
                 let stops = action.kind == ActionKind::Fault(&STOP);
-                assert!(stops || !broken.is_empty(), "{}", action.label);
+                assert!(stops || !active.is_empty(), "{}", action.label);
                 after.give(&Input::HealAll).unwrap();
-                assert_eq!(build(&after, None).broken, [], "{}", action.label);
+                assert_eq!(build(&after, None).active, [], "{}", action.label);
             }
         }
     }
@@ -220,13 +224,13 @@ mod tests {
         let side = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
         let sides = [side(&["us-east/n2"]), side(&["us-east/n1", "us-east/n3", "checkout"])];
         world.give(&Input::Fault(partition(&sides, false))).unwrap();
-        let broken = build(&world, None).broken;
-        assert_eq!(broken.len(), 1, "{broken:?}");
-        assert_eq!(broken[0].text, "n2 is cut off from n1, n3 and checkout");
-        for input in &broken[0].mend {
+        let active = build(&world, None).active;
+        assert_eq!(active.len(), 1, "{active:?}");
+        assert_eq!(active[0].text, "n2 is cut off from n1, n3 and checkout");
+        for input in &active[0].heal_inputs {
             world.give(input).unwrap();
         }
-        assert_eq!(build(&world, None).broken, []);
+        assert_eq!(build(&world, None).active, []);
     }
 
     #[test]
@@ -235,9 +239,9 @@ mod tests {
         for (a, b) in [("n1", "n2"), ("n1", "n3"), ("n2", "n3")] {
             world.give(&CUT.between(format!("us-east/{a}"), format!("us-east/{b}"))).unwrap();
         }
-        let broken = build(&world, None).broken.into_iter().map(|fault| fault.text);
+        let active = build(&world, None).active.into_iter().map(|fault| fault.text);
         let expected = ["n1 is cut off from n2 and n3", "the link us-east/n2 – us-east/n3 is cut"];
-        assert_eq!(broken.collect::<Vec<String>>(), expected);
+        assert_eq!(active.collect::<Vec<String>>(), expected);
     }
 
     /// A message that a follower cannot read is marked, although the leader is shown.
@@ -257,10 +261,10 @@ mod tests {
         let offered = build(&world, Some(&entity)).more;
         let damage = offered.iter().find(|action| action.label == label).unwrap();
         world.give(&damage.input).unwrap();
-        assert_eq!(words(Cast::new(&world), &world.faults(), follower), ["damaged message"]);
+        assert_eq!(words(Names::new(&world), &world.faults(), follower), ["damaged message"]);
         assert!(name.ends_with(&short));
-        let frame = Player::new(world).frame();
-        let cells = frame.stage.tapes.iter().flat_map(|tape| &tape.cells);
+        let model = Player::new(world).view_model();
+        let cells = model.stage.tapes.iter().flat_map(|tape| &tape.cells);
         let marked: Vec<_> = cells.filter(|cell| cell.kind == CellKind::Damaged).collect();
         assert_eq!(marked.len(), 1);
         let says = format!("which {short} cannot read on its disk");
@@ -275,9 +279,9 @@ mod tests {
         let process = "us-east/n1".to_owned();
         let give = |player: &mut Player, input| {
             player.command(PlayerCommand::Act(input));
-            let frame = player.frame();
+            let model = player.view_model();
             let server = player.world().process("us-east/n1").unwrap();
-            let hex = frame.stage.servers.iter().find(|hex| hex.process == server).unwrap();
+            let hex = model.stage.servers.iter().find(|hex| hex.process == server).unwrap();
             (hex.mark.as_ref().map(|mark| mark.label.text.clone()), hex.a11y.clone())
         };
         let (sign, name) = give(&mut player, CLOCK.set(&process, 60_000_000_000));

@@ -3,17 +3,17 @@
 use crate::kernel::ProcId;
 use crate::world::World;
 
-use crate::view::base::names::Cast;
-use crate::view::model::{LinkLine, Point, Rect, SLIDERS, ServerHex, Stage, Tuner};
+use crate::view::base::names::Names;
+use crate::view::model::{LinkLine, LinkSliders, Point, Rect, SLIDERS, ServerHex, Stage};
 
 /// The distance of the sliders from their link.
 const OFF: f64 = 14.0;
 
 /// Returns the sliders of the link between two processes. If the link joins two clusters, the sliders change
 /// all links between these: if only one were bad, a leaf node would use another.
-pub(crate) fn tuner(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Option<Tuner> {
+pub(crate) fn tuner(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Option<LinkSliders> {
     let spec = world.sim().link(a, b)?.spec;
-    let cast = Cast::new(world);
+    let names = Names::new(world);
     let clusters = &world.topology().clusters;
     let (title, ends, usual) = match world.cluster_link(a, b) {
         Some(joined) => (
@@ -22,18 +22,18 @@ pub(crate) fn tuner(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Optio
             joined.link,
         ),
         None => {
-            let server = if cast.is_server(a) { a } else { b };
+            let server = if names.is_server(a) { a } else { b };
             let cluster = clusters.get(world.cluster_of(server)?)?;
-            let routes = cast.is_server(a) && cast.is_server(b);
+            let routes = names.is_server(a) && names.is_server(b);
             (
-                format!("{} – {}", cast.name(a), cast.name(b)),
+                format!("{} – {}", names.name(a), names.name(b)),
                 [a, b].map(|end| world.name(end).to_owned()),
                 if routes { cluster.route } else { cluster.access },
             )
         }
     };
     let line = stage.links.iter().find(|line| line.carries(a, b).is_some());
-    Some(Tuner { title, ends, spec, usual, place: line.map(|line| place(stage, line)) })
+    Some(LinkSliders { title, ends, spec, usual, place: line.map(|line| place(stage, line)) })
 }
 
 /// Returns the place of the sliders: near the middle of the line, above or below it, where they cover the

@@ -42,7 +42,7 @@ pub enum On {
 
 /// An action that a kind of thing offers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Offer {
+pub struct MenuAction {
     /// The kind of thing.
     pub on: On,
     /// The text of the button. It may have holes, and is offered only if all of them have a value.
@@ -51,8 +51,8 @@ pub struct Offer {
     pub line: &'static str,
 }
 
-const fn offer(on: On, label: &'static str, line: &'static str) -> Offer {
-    Offer { on, label, line }
+const fn action(on: On, label: &'static str, line: &'static str) -> MenuAction {
+    MenuAction { on, label, line }
 }
 
 /// The fields of a new mirror.
@@ -64,147 +64,147 @@ const SOURCE: &str = "stream add ?{copy} --source.stream={stream} --source.domai
     --source.filter=? --source.transform=? --js-domain=?{elsewhere} --replicas=?{copies} --defaults";
 
 /// All actions, the most usual ones of a kind first.
-pub const OFFERS: &[Offer] = &[
-    offer(
+pub const ACTIONS: &[MenuAction] = &[
+    action(
         On::Place,
         "Create stream",
         "stream add ?{new:EVENTS} --subjects=?{new:events}.> --retention=? --max-msgs=? --max-age=? \
          --storage=? --replicas=?{replicas} --defaults",
     ),
-    offer(
+    action(
         On::Place,
         "Create bucket",
         "kv add ?{new:settings} --history=?5 --ttl=? --replicas=?{replicas} --storage=?",
     ),
-    offer(
+    action(
         On::Place,
         "Create object store",
         "object add ?{new:files} --ttl=? --max-bucket-size=? --replicas=?{replicas}",
     ),
-    offer(On::Place, "Publish", PUBLISH),
-    offer(On::Place, "Start with new clusters", "topology hub ?3,1,1"),
-    offer(On::Server, "Show details", "server info {server}"),
+    action(On::Place, "Publish", PUBLISH),
+    action(On::Place, "Start with new clusters", "topology hub ?3,1,1"),
+    action(On::Server, "Show details", "server info {server}"),
     // The answers come after it, so that a second click does not answer.
-    offer(On::Consumer, "Receive a message", "consumer next {stream} {consumer} --no-ack"),
-    offer(
+    action(On::Consumer, "Receive a message", "consumer next {stream} {consumer} --no-ack"),
+    action(
         On::Received,
         "Ack message {received}",
         "answer ack {received} --stream={from} --consumer={by}",
     ),
-    offer(
+    action(
         On::Received,
         "NAK message {received}",
         "answer nak {received} --stream={from} --consumer={by} --delay=?5s",
     ),
-    offer(
+    action(
         On::Received,
         "Message {received} in progress",
         "answer progress {received} --stream={from} --consumer={by}",
     ),
-    offer(
+    action(
         On::Received,
         "Term message {received}",
         "answer term {received} --stream={from} --consumer={by} --reason=?",
     ),
-    offer(On::Stream, "Publish", PUBLISH),
-    offer(
+    action(On::Stream, "Publish", PUBLISH),
+    action(
         On::Stream,
         "Create consumer",
         "consumer add {stream} ?{new:workers} --filter=? --wait=?30s --max-deliver=? --max-pending=? --ack=? \
          --deliver=? --defaults",
     ),
-    offer(On::Stream, "Mirror", MIRROR),
-    offer(On::Stream, "Use as source", SOURCE),
-    offer(
+    action(On::Stream, "Mirror", MIRROR),
+    action(On::Stream, "Use as source", SOURCE),
+    action(
         On::Stream,
         "Add source{others}",
         "stream edit {stream} --source={=sources} --source.stream=?{other} --source.filter=? \
          --source.transform=? --force",
     ),
-    offer(
+    action(
         On::Stream,
         "Edit",
         "stream edit {stream} --subjects=?{=subjects} --max-msgs=?{=max_msgs} --max-age=?{=max_age} \
          --max-bytes=?{=max_bytes} --max-msgs-per-subject=?{=max_msgs_per_subject} --discard=?{=discard} \
          --dupe-window=?{=duplicate_window} --replicas=?{=num_replicas} --force",
     ),
-    offer(On::Stream, "Read messages", "stream view {stream}"),
-    offer(On::Stream, "Add worker", "app add worker --stream={stream} --cluster={cluster}"),
-    offer(On::Stream, "New leader", "stream cluster step-down {stream}"),
-    offer(On::Stream, "Purge", "stream purge {stream} --subject=? --keep=? --force"),
-    offer(On::Stream, "Delete stream", "stream rm {stream} --force"),
-    offer(On::Message, "Read again", "stream get {stream} {seq}"),
-    offer(
+    action(On::Stream, "Read messages", "stream view {stream}"),
+    action(On::Stream, "Add worker", "app add worker --stream={stream} --cluster={cluster}"),
+    action(On::Stream, "New leader", "stream cluster step-down {stream}"),
+    action(On::Stream, "Purge", "stream purge {stream} --subject=? --keep=? --force"),
+    action(On::Stream, "Delete stream", "stream rm {stream} --force"),
+    action(On::Message, "Read again", "stream get {stream} {seq}"),
+    action(
         On::Message,
         "Publish again",
         "pub ?{subject} ?{text} --header.Nats-Msg-Id=? --header=? --jetstream",
     ),
-    offer(
+    action(
         On::Consumer,
         "Edit",
         "consumer edit {stream} {consumer} --wait=?{=ack_wait} --max-deliver=?{=max_deliver} \
          --max-pending=?{=max_ack_pending} --force",
     ),
-    offer(
+    action(
         On::Consumer,
         "Add worker",
         "app add worker --stream={stream} --cluster={cluster} --set=consumer={consumer}",
     ),
-    offer(On::Consumer, "Pause{active}", "consumer pause {stream} {consumer} ?1m --force"),
-    offer(On::Consumer, "Resume{paused}", "consumer resume {stream} {consumer} --force"),
-    offer(On::Consumer, "Delete consumer", "consumer rm {stream} {consumer} --force"),
-    offer(On::Bucket, "Put", "kv put {bucket} ?db.host ?db-1"),
-    offer(On::Bucket, "Watch", "kv watch {bucket}"),
-    offer(On::Bucket, "List keys", "kv ls {bucket} --display-value"),
-    offer(
+    action(On::Consumer, "Pause{active}", "consumer pause {stream} {consumer} ?1m --force"),
+    action(On::Consumer, "Resume{paused}", "consumer resume {stream} {consumer} --force"),
+    action(On::Consumer, "Delete consumer", "consumer rm {stream} {consumer} --force"),
+    action(On::Bucket, "Put", "kv put {bucket} ?db.host ?db-1"),
+    action(On::Bucket, "Watch", "kv watch {bucket}"),
+    action(On::Bucket, "List keys", "kv ls {bucket} --display-value"),
+    action(
         On::Bucket,
         "Edit",
         "kv edit {bucket} --history=?{=max_msgs_per_subject} --ttl=?{=max_age} --replicas=?{=num_replicas}",
     ),
-    offer(
+    action(
         On::Bucket,
         "Mirror",
         "kv add ?{copy} --mirror={bucket} --mirror-domain={domain} --js-domain=?{elsewhere} \
          --replicas=?{copies}",
     ),
-    offer(On::Bucket, "Compact", "kv compact {bucket} --force"),
-    offer(On::Bucket, "Delete bucket", "kv del {bucket} --force"),
-    offer(On::Key, "Put", "kv put {bucket} {key} ?{next}"),
-    offer(On::Key, "Update", "kv update {bucket} {key} ?{next} ?{seq}"),
-    offer(On::Key, "Delete", "kv del {bucket} {key} --force"),
-    offer(On::Key, "Purge", "kv purge {bucket} {key} --force"),
-    offer(On::Key, "Revert to {old}", "kv revert {bucket} {key} {old} --force"),
-    offer(On::Key, "Get", "kv get {bucket} {key}"),
-    offer(On::Key, "Get revision {old}", "kv get {bucket} {key} --revision={old}"),
-    offer(On::Key, "History", "kv history {bucket} {key}"),
-    offer(On::Key, "Watch", "kv watch {bucket} {key}"),
-    offer(
+    action(On::Bucket, "Compact", "kv compact {bucket} --force"),
+    action(On::Bucket, "Delete bucket", "kv del {bucket} --force"),
+    action(On::Key, "Put", "kv put {bucket} {key} ?{next}"),
+    action(On::Key, "Update", "kv update {bucket} {key} ?{next} ?{seq}"),
+    action(On::Key, "Delete", "kv del {bucket} {key} --force"),
+    action(On::Key, "Purge", "kv purge {bucket} {key} --force"),
+    action(On::Key, "Revert to {old}", "kv revert {bucket} {key} {old} --force"),
+    action(On::Key, "Get", "kv get {bucket} {key}"),
+    action(On::Key, "Get revision {old}", "kv get {bucket} {key} --revision={old}"),
+    action(On::Key, "History", "kv history {bucket} {key}"),
+    action(On::Key, "Watch", "kv watch {bucket} {key}"),
+    action(
         On::Store,
         "Put object",
         "object put {store} --name=?{new:model}.bin --size=?512KB --description=? --header=?",
     ),
-    offer(On::Store, "List objects", "object ls {store}"),
-    offer(On::Store, "Watch", "object watch {store}"),
-    offer(On::Store, "Seal", "object seal {store} --force"),
-    offer(On::Store, "Delete store", "object del {store} --force"),
-    offer(On::Object, "Get", "object get {store} {object}"),
-    offer(On::Object, "Show details", "object info {store} {object}"),
+    action(On::Store, "List objects", "object ls {store}"),
+    action(On::Store, "Watch", "object watch {store}"),
+    action(On::Store, "Seal", "object seal {store} --force"),
+    action(On::Store, "Delete store", "object del {store} --force"),
+    action(On::Object, "Get", "object get {store} {object}"),
+    action(On::Object, "Show details", "object info {store} {object}"),
     // The command replaces both.
-    offer(
+    action(
         On::Object,
         "Describe",
         "object meta {store} {object} --description=?{description} --header=?{headers}",
     ),
-    offer(On::Object, "Rename", "object rename {store} {object} ?{object}"),
-    offer(On::Object, "Link to it", "object link {store} ?latest {store} {object}"),
-    offer(On::Object, "Delete", "object del {store} {object} --force"),
-    offer(
+    action(On::Object, "Rename", "object rename {store} {object} ?{object}"),
+    action(On::Object, "Link to it", "object link {store} ?latest {store} {object}"),
+    action(On::Object, "Delete", "object del {store} {object} --force"),
+    action(
         On::App,
         "Publish…",
         "pub ?{subject} ?{text} --header.Nats-Msg-Id=? --header=? --count=? --jetstream=? --as={app}",
     ),
-    offer(On::App, "Subscribe", "sub ?{subject} --queue=? --count=? --as={app}"),
-    offer(On::App, "Request", "request ?{subject} ?{text} --as={app}"),
+    action(On::App, "Subscribe", "sub ?{subject} --queue=? --count=? --as={app}"),
+    action(On::App, "Request", "request ?{subject} ?{text} --as={app}"),
 ];
 
 const PUBLISH: &str =
@@ -246,35 +246,39 @@ fn kinds(world: &World, entity: &Entity) -> &'static [On] {
 }
 
 /// Returns the actions that a thing offers now, with their labels.
-pub fn offers(world: &World, entity: &Entity, console_client: &str) -> Vec<(String, Offer)> {
+pub fn menu_actions(
+    world: &World,
+    entity: &Entity,
+    console_client: &str,
+) -> Vec<(String, MenuAction)> {
     let selected = Selected::new(world, entity, console_client);
     let kinds = kinds(world, entity);
-    let mut offers = Vec::new();
-    for offer in OFFERS.iter().filter(|offer| kinds.contains(&offer.on)) {
-        if let Some(label) = selected.filled(offer.label) {
-            offers.push((label, *offer));
+    let mut menu_actions = Vec::new();
+    for action in ACTIONS.iter().filter(|action| kinds.contains(&action.on)) {
+        if let Some(label) = selected.filled(action.label) {
+            menu_actions.push((label, *action));
         }
     }
-    offers
+    menu_actions
 }
 
 /// Returns the form of an action. `other` is a second thing that it concerns.
 pub fn form(
     world: &World,
-    offer: Offer,
+    action: MenuAction,
     entity: &Entity,
     other: Option<&Entity>,
     console_client: &str,
 ) -> Option<Form> {
     let selected = Selected::new(world, entity, console_client).beside(other);
-    let label = selected.filled(offer.label)?;
+    let label = selected.filled(action.label)?;
     let title = match selected.name() {
         Some(name) => format!("{label} · {name}"),
         None => label,
     };
-    let form = Form::new(title, offer.line, &facts(world), &|hole| selected.value(hole))?;
+    let form = Form::new(title, action.line, &facts(world), &|hole| selected.value(hole))?;
     // Only requests to JetStream depend on the domain.
-    let group = offer.line.split(' ').next().unwrap_or_default();
+    let group = action.line.split(' ').next().unwrap_or_default();
     Some(match selected.far_domain() {
         Some(domain) if ["stream", "consumer", "kv", "object"].contains(&group) => {
             form.with("js-domain", &domain)
@@ -293,6 +297,12 @@ pub fn copy(world: &World, from: &Entity, to: &Entity, console_client: &str) -> 
         _ => return None,
     };
     let kinds = kinds(world, on);
-    let mut offers = OFFERS.iter().filter(|offer| kinds.contains(&offer.on));
-    form(world, *offers.find(|offer| offer.label == label)?, on, Some(other), console_client)
+    let mut menu_actions = ACTIONS.iter().filter(|action| kinds.contains(&action.on));
+    form(
+        world,
+        *menu_actions.find(|action| action.label == label)?,
+        on,
+        Some(other),
+        console_client,
+    )
 }

@@ -11,7 +11,7 @@ use super::entity::Entity;
 
 /// A world, to look up names in.
 #[derive(Debug, Clone, Copy)]
-pub struct Cast<'a> {
+pub struct Names<'a> {
     world: &'a World,
 }
 
@@ -40,7 +40,7 @@ pub enum GroupOf {
     Gone,
 }
 
-impl<'a> Cast<'a> {
+impl<'a> Names<'a> {
     /// Creates a lookup in this world.
     pub fn new(world: &'a World) -> Self {
         Self { world }

@@ -7,14 +7,14 @@ use crate::world::{ConsumerView, Fault, StreamView};
 use crate::view::actions::faults::words;
 use crate::view::base::format::link_properties;
 use crate::view::base::format::{count, list};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::caption;
 use crate::view::model::{AppPill, LinkLine, LinkState, ServerHex, Stage, Tape, UpState};
 use crate::world::Event;
 
 /// Describes the scene in a few sentences: its parts and their state.
-pub fn summary(cast: Cast<'_>, stage: &Stage) -> String {
-    let world = cast.world();
+pub fn summary(names: Names<'_>, stage: &Stage) -> String {
+    let world = names.world();
     let clusters: Vec<String> = world
         .topology()
         .clusters
@@ -37,7 +37,7 @@ pub fn summary(cast: Cast<'_>, stage: &Stage) -> String {
         text.push_str(&format!(" Streams: {}.", list(&streams)));
     }
     // In a cluster that is folded, cards have no names to show.
-    let apps: Vec<String> = stage.apps.iter().map(|app| cast.name(app.process)).collect();
+    let apps: Vec<String> = stage.apps.iter().map(|app| names.name(app.process)).collect();
     if !apps.is_empty() {
         text.push_str(&format!(" Apps: {}.", list(&apps)));
     }
@@ -45,7 +45,7 @@ pub fn summary(cast: Cast<'_>, stage: &Stage) -> String {
         .servers
         .iter()
         .filter(|server| server.state != UpState::Up)
-        .map(|server| format!("{} is {}", cast.name(server.process), up(server.state)))
+        .map(|server| format!("{} is {}", names.name(server.process), up(server.state)))
         .collect();
     troubles
         .extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
@@ -58,13 +58,13 @@ pub fn summary(cast: Cast<'_>, stage: &Stage) -> String {
 
 /// Describes a server and its state.
 pub fn server(
-    cast: Cast<'_>,
+    names: Names<'_>,
     streams: &[StreamView<'_>],
     faults: &[Fault],
     hex: &ServerHex,
 ) -> String {
     let state = up(hex.state);
-    let mut parts = vec![format!("server {}", cast.name(hex.process)), state.to_owned()];
+    let mut parts = vec![format!("server {}", names.name(hex.process)), state.to_owned()];
     let leads: Vec<String> = streams
         .iter()
         .filter(|stream| stream.leader() == Some(hex.process))
@@ -77,19 +77,19 @@ pub fn server(
         parts.push("meta leader".to_owned());
     }
     // In words, also where its plate has room for a sign only.
-    parts.extend(words(cast, faults, hex.process).into_iter().filter(|word| *word != state));
+    parts.extend(words(names, faults, hex.process).into_iter().filter(|word| *word != state));
     parts.extend(hex.bars.iter().map(|bar| bar.a11y.clone()));
     parts.join(", ")
 }
 
 /// Describes a stream and its state.
-pub fn stream(cast: Cast<'_>, stream: &StreamView<'_>, tape: &Tape) -> String {
+pub fn stream(names: Names<'_>, stream: &StreamView<'_>, tape: &Tape) -> String {
     let mut text = format!("stream {}, {}", stream.name, count(tape.messages, "message"));
     if tape.messages > 0 {
         text.push_str(&format!(", sequences {} to {}", tape.first_seq, tape.last_seq));
     }
     match tape.leader {
-        Some(leader) => text.push_str(&format!(", leader {}", cast.name(leader))),
+        Some(leader) => text.push_str(&format!(", leader {}", names.name(leader))),
         None => text.push_str(", no leader"),
     }
     if let Some(badge) = &tape.badge {
@@ -100,7 +100,7 @@ pub fn stream(cast: Cast<'_>, stream: &StreamView<'_>, tape: &Tape) -> String {
 
 /// Describes a consumer and its state.
 pub fn consumer(
-    cast: Cast<'_>,
+    names: Names<'_>,
     consumer: &ConsumerView<'_>,
     info: Option<&ConsumerInfo>,
 ) -> String {
@@ -124,22 +124,22 @@ pub fn consumer(
         }
     }
     parts.push(match consumer.leader() {
-        Some(leader) => format!("leader {}", cast.name(leader)),
+        Some(leader) => format!("leader {}", names.name(leader)),
         None => "no leader".to_owned(),
     });
     parts.join(", ")
 }
 
 /// Describes an application and its state.
-pub fn app(cast: Cast<'_>, pill: &AppPill, does: &str) -> String {
-    let mut parts = vec![format!("app {}", cast.name(pill.process)), does.to_owned()];
+pub fn app(names: Names<'_>, pill: &AppPill, does: &str) -> String {
+    let mut parts = vec![format!("app {}", names.name(pill.process)), does.to_owned()];
     if pill.state != UpState::Up {
         parts.push(up(pill.state).to_owned());
     } else {
         parts.extend(pill.mark.iter().map(|mark| mark.label.text.clone()));
     }
     parts.push(match pill.connected_to {
-        Some(server) => format!("connected to {}", cast.name(server)),
+        Some(server) => format!("connected to {}", names.name(server)),
         None => "not connected".to_owned(),
     });
     if let Some(received) = pill.received {
@@ -149,8 +149,8 @@ pub fn app(cast: Cast<'_>, pill: &AppPill, does: &str) -> String {
 }
 
 /// Describes a link and its state.
-pub fn link(cast: Cast<'_>, line: &LinkLine, spec: Option<LinkSpec>) -> String {
-    let [a, b] = line.ends.map(|end| cast.name(end));
+pub fn link(names: Names<'_>, line: &LinkLine, spec: Option<LinkSpec>) -> String {
+    let [a, b] = line.ends.map(|end| names.name(end));
     let state = match line.state {
         LinkState::Ok | LinkState::Lossy => match spec {
             Some(spec) => link_properties(&spec),
@@ -165,8 +165,8 @@ pub fn link(cast: Cast<'_>, line: &LinkLine, spec: Option<LinkSpec>) -> String {
 }
 
 /// Describes a packet or an arrow.
-pub fn event(cast: Cast<'_>, event: &Event) -> String {
-    caption::event(cast, event).text()
+pub fn event(names: Names<'_>, event: &Event) -> String {
+    caption::event(names, event).text()
 }
 
 /// Returns a process's state in a word.

@@ -8,8 +8,8 @@ use crate::client::object::ObjectInfo;
 use crate::kernel::ProcId;
 use crate::nats::{LAST_SUBJECT_SEQUENCE, Message};
 use crate::view::base::format::{count, size};
-use crate::view::base::names::Cast;
-use crate::view::model::caption_builder::Say;
+use crate::view::base::names::Names;
+use crate::view::model::caption_builder::CaptionBuilder;
 use crate::view::query::bucket as told;
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content;
@@ -25,8 +25,11 @@ pub(super) struct Written<'a> {
 
 /// Adds the meaning of a publish, to follow the client's name: " puts config/db.host". Returns the
 /// sentence as an error if the subject belongs to neither a bucket nor a store.
-pub(super) fn publishes(say: Say, written: &Written<'_>) -> Result<Say, Say> {
-    let Some(place) = Place::of(written.subject) else { return Err(say) };
+pub(super) fn publishes(
+    out: CaptionBuilder,
+    written: &Written<'_>,
+) -> Result<CaptionBuilder, CaptionBuilder> {
+    let Some(place) = Place::of(written.subject) else { return Err(out) };
     let name = place.text();
     Ok(match &place {
         Place::Key { .. } => {
@@ -37,29 +40,29 @@ pub(super) fn publishes(say: Say, written: &Written<'_>) -> Result<Say, Say> {
                 Some(revision) => format!(", if it is still at revision {revision}"),
             };
             match ((written.header)("KV-Operation").as_deref(), expected.as_deref()) {
-                (Some("DEL"), _) => say.text(" deletes ").code(&name).text(&condition),
+                (Some("DEL"), _) => out.text(" deletes ").code(&name).text(&condition),
                 (Some("PURGE"), _) => {
-                    say.text(" purges ").code(&name).text(" and its history").text(&condition)
+                    out.text(" purges ").code(&name).text(" and its history").text(&condition)
                 }
-                (_, Some("0")) => say.text(" creates ").code(&name).text(&condition),
-                (_, Some(_)) => say.text(" updates ").code(&name).text(&condition),
-                (_, None) => say.text(" puts ").code(&name),
+                (_, Some("0")) => out.text(" creates ").code(&name).text(&condition),
+                (_, Some(_)) => out.text(" updates ").code(&name).text(&condition),
+                (_, None) => out.text(" puts ").code(&name),
             }
         }
         Place::Chunk { .. } => {
             let bytes = size(written.payload.len() as u64);
-            say.text(&format!(" uploads a chunk of {bytes} to store ")).code(&name)
+            out.text(&format!(" uploads a chunk of {bytes} to store ")).code(&name)
         }
         Place::Meta { .. } => {
             let info = ObjectInfo::read(written.payload, Dialect::Python).unwrap_or_default();
             match info.link() {
-                _ if info.deleted => say.text(" deletes ").code(&name),
+                _ if info.deleted => out.text(" deletes ").code(&name),
                 Some(to) => {
-                    say.text(" makes ").code(&name).text(" a link to ").code(&told::link(to))
+                    out.text(" makes ").code(&name).text(" a link to ").code(&told::link(to))
                 }
                 None => {
                     let chunks = count(info.chunks, "chunk");
-                    say.text(" completes ")
+                    out.text(" completes ")
                         .code(&name)
                         .text(&format!(" with its meta message: {chunks} and a digest"))
                 }
@@ -69,33 +72,36 @@ pub(super) fn publishes(say: Say, written: &Written<'_>) -> Result<Say, Say> {
 }
 
 /// Does the same for a message in flight.
-pub(super) fn publishes_message(say: Say, message: &Message) -> Result<Say, Say> {
+pub(super) fn publishes_message(
+    out: CaptionBuilder,
+    message: &Message,
+) -> Result<CaptionBuilder, CaptionBuilder> {
     let header = |name: &str| Some(message.headers.as_ref()?.get(name)?.to_owned());
     let written = Written { subject: &message.subject, header: &header, payload: &message.payload };
-    publishes(say, &written)
+    publishes(out, &written)
 }
 
 /// Adds the meaning of storing a message: ": config/db.host is at revision 7".
 pub(super) fn stored(
-    say: Say,
-    cast: Cast<'_>,
+    out: CaptionBuilder,
+    names: Names<'_>,
     server: ProcId,
     stream: &Arc<str>,
     seq: u64,
     subject: &str,
-) -> Say {
-    let Some(place) = Place::of(subject) else { return say };
+) -> CaptionBuilder {
+    let Some(place) = Place::of(subject) else { return out };
     let name = place.text();
-    let cluster = cast.world().cluster_of(server).unwrap_or(0);
-    let view = cast.world().stream(cluster, stream);
+    let cluster = names.world().cluster_of(server).unwrap_or(0);
+    let view = names.world().stream(cluster, stream);
     let message = view.as_ref().and_then(|view| stream_content::get(view.best()?.stream, seq));
     match &place {
         Place::Key { .. } => {
-            let say = say.text(": ").code(&name);
+            let out = out.text(": ").code(&name);
             let revision = message.map(Revision::of);
             let by_server = revision.as_ref().is_some_and(|revision| revision.reason().is_some());
             let operation = revision.map_or(Operation::Put, |revision| revision.operation);
-            say.text(&match (operation, by_server) {
+            out.text(&match (operation, by_server) {
                 (Operation::Put, _) => format!(" is at revision {seq}"),
                 (Operation::Delete, _) => format!(" is deleted. Revision {seq} is a delete marker"),
                 (Operation::Purge, false) => {
@@ -105,10 +111,10 @@ pub(super) fn stored(
             })
         }
         Place::Meta { .. } => match message.is_some_and(|message| is_deleted(&message.payload)) {
-            true => say.text(": ").code(&name).text(" is deleted"),
-            false => say.text(": the new meta message of ").code(&name),
+            true => out.text(": ").code(&name).text(" is deleted"),
+            false => out.text(": the new meta message of ").code(&name),
         },
-        Place::Chunk { .. } => say.text(": a chunk of an object in store ").code(&name),
+        Place::Chunk { .. } => out.text(": a chunk of an object in store ").code(&name),
     }
 }
 
@@ -140,21 +146,25 @@ pub(super) fn delivered(message: &Message, seq: u64) -> Option<String> {
 
 /// Adds the reason why an update was rejected: "racer-b is too late. It wants to update revision 3 of
 /// config/leader, but …". Returns the sentence as an error if the message was rejected for another reason.
-pub(super) fn lost(cast: Cast<'_>, say: Say, event: &Event) -> Result<Say, Say> {
-    let Some(loss) = Loss::of(cast, event) else { return Err(say) };
+pub(super) fn lost(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    event: &Event,
+) -> Result<CaptionBuilder, CaptionBuilder> {
+    let Some(loss) = Loss::of(names, event) else { return Err(out) };
     let name = Place::of(&loss.subject).map_or_else(|| loss.subject.clone(), |place| place.text());
     let never = loss.found.is_some_and(|found| found < loss.expected);
     let why = if never { " expects a revision that does not exist" } else { " is too late" };
-    let say = say.fault().who(cast, loss.by).text(why).text(". It wants to ");
-    let say = match loss.expected {
-        0 => say.text("create ").code(&name).text(", but "),
+    let out = out.fault().who(names, loss.by).text(why).text(". It wants to ");
+    let out = match loss.expected {
+        0 => out.text("create ").code(&name).text(", but "),
         expected => {
-            say.text("update revision ").text(&format!("{expected} of ")).code(&name).text(", but ")
+            out.text("update revision ").text(&format!("{expected} of ")).code(&name).text(", but ")
         }
     };
     Ok(match loss.found {
-        Some(0) => say.text("the key no longer exists"),
-        Some(found) => say.text(&format!("the key is at revision {found}")),
-        None => say.text("another write of the key is on its way"),
+        Some(0) => out.text("the key no longer exists"),
+        Some(found) => out.text(&format!("the key is at revision {found}")),
+        None => out.text("another write of the key is on its way"),
     })
 }

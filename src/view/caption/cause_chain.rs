@@ -5,7 +5,7 @@ use crate::world::{Event, Note};
 
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{count, seconds};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::caption;
 use crate::view::model::{CaptionSpan, Reason};
@@ -16,10 +16,10 @@ const MOST: usize = 40;
 
 /// Returns the chain of causes of an event, the event itself first. An arrival and its sending are listed
 /// once, as the sending, except at the very beginning of the chain.
-pub fn why(cast: Cast<'_>, event: EventId) -> Vec<Reason> {
+pub fn why(names: Names<'_>, event: EventId) -> Vec<Reason> {
     let mut reasons: Vec<Reason> = Vec::new();
     let mut left_out = 0_usize;
-    for (n, event) in causes(cast, event).enumerate() {
+    for (n, event) in causes(names, event).enumerate() {
         if n > 0 && is_redundant(event) {
             continue;
         }
@@ -27,7 +27,7 @@ pub fn why(cast: Cast<'_>, event: EventId) -> Vec<Reason> {
             left_out += 1;
             continue;
         }
-        reasons.push(reason(cast, event));
+        reasons.push(reason(names, event));
     }
     if let (true, Some(last)) = (left_out > 0, reasons.last_mut()) {
         last.text.push_str(&format!(" ({} not listed)", count(left_out as u64, "earlier cause")));
@@ -46,12 +46,12 @@ fn is_redundant(event: &Event) -> bool {
         )
 }
 
-fn reason(cast: Cast<'_>, event: &Event) -> Reason {
-    let caption = caption::event(cast, event);
+fn reason(names: Names<'_>, event: &Event) -> Reason {
+    let caption = caption::event(names, event);
     Reason {
         entity: Entity::Event(event.id),
         at: seconds(event.at, true),
         text: caption.spans.iter().map(CaptionSpan::text).collect(),
-        class: caption.class.or_else(|| Class::of(cast.trace(), event)),
+        class: caption.class.or_else(|| Class::of(names.trace(), event)),
     }
 }

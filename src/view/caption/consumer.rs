@@ -5,14 +5,14 @@ use std::sync::Arc;
 use crate::kernel::{ProcId, Span};
 use crate::server::{ConsumerNote, Delivery, Redelivery};
 use crate::view::base::format::{brief, count};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
-use crate::view::model::caption_builder::{Say, inbox};
+use crate::view::model::caption_builder::{CaptionBuilder, inbox};
 
 /// The subject of a sentence: a consumer and the server it is on.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct About<'a> {
-    pub cast: Cast<'a>,
+    pub names: Names<'a>,
     pub me: ProcId,
     pub stream: &'a Arc<str>,
     pub consumer: &'a str,
@@ -20,53 +20,53 @@ pub(super) struct About<'a> {
 
 impl About<'_> {
     /// Adds the consumer: "worker of ORDERS".
-    fn name(self, say: Say) -> Say {
+    fn name(self, out: CaptionBuilder) -> CaptionBuilder {
         super::note::stream_name(
-            say.code(self.consumer).text(" of "),
-            self.cast,
+            out.code(self.consumer).text(" of "),
+            self.names,
             self.me,
             self.stream,
         )
     }
 
     /// Adds a delivery: "sequence 7, orders.new, to worker-1".
-    fn delivery(self, say: Say, delivery: &Delivery) -> Say {
-        let say = say.text(&format!("sequence {} (", delivery.seq)).code(&delivery.subject);
-        self.client(say.text(") to "), &delivery.to)
+    fn delivery(self, out: CaptionBuilder, delivery: &Delivery) -> CaptionBuilder {
+        let out = out.text(&format!("sequence {} (", delivery.seq)).code(&delivery.subject);
+        self.client(out.text(") to "), &delivery.to)
     }
 
     /// Adds the subscriber of a reply subject.
-    fn client(self, say: Say, reply: &str) -> Say {
-        match self.cast.listener(reply) {
-            Some(client) => say.who(self.cast, client),
+    fn client(self, out: CaptionBuilder, reply: &str) -> CaptionBuilder {
+        match self.names.listener(reply) {
+            Some(client) => out.who(self.names, client),
             None => match inbox(reply) {
-                Some("a client") => say.text("a client that is gone"),
-                Some(whose) => say.text(whose),
-                None => say.code(reply),
+                Some("a client") => out.text("a client that is gone"),
+                Some(whose) => out.text(whose),
+                None => out.code(reply),
             },
         }
     }
 }
 
-pub(super) fn note(about: About<'_>, say: Say, what: &ConsumerNote) -> Say {
-    let (cast, me) = (about.cast, about.me);
+pub(super) fn note(about: About<'_>, out: CaptionBuilder, what: &ConsumerNote) -> CaptionBuilder {
+    let (names, me) = (about.names, about.me);
     match what {
-        ConsumerNote::Created => about.name(say.who(cast, me).text(" now has consumer ")),
+        ConsumerNote::Created => about.name(out.who(names, me).text(" now has consumer ")),
         ConsumerNote::Updated => {
-            about.name(say.who(cast, me).text(" applies the new configuration of consumer "))
+            about.name(out.who(names, me).text(" applies the new configuration of consumer "))
         }
-        ConsumerNote::Deleted => about.name(say.who(cast, me).text(" deletes consumer ")),
+        ConsumerNote::Deleted => about.name(out.who(names, me).text(" deletes consumer ")),
         ConsumerNote::CopyRemoved => about
-            .name(say.who(cast, me).text(" removes its copy of consumer "))
+            .name(out.who(names, me).text(" removes its copy of consumer "))
             .text(", which is on other servers now"),
         ConsumerNote::Delivered(delivery) => {
-            let say = about.name(say.class(Class::Deliver).text("Consumer ")).text(" delivers ");
-            about.delivery(say, delivery)
+            let out = about.name(out.class(Class::Deliver).text("Consumer ")).text(" delivers ");
+            about.delivery(out, delivery)
         }
         ConsumerNote::Redelivered { delivery, why } => {
-            let say = about.name(say.class(Class::Deliver).text("Consumer "));
-            let say = about.delivery(say.text(" delivers again "), delivery);
-            say.text(match why {
+            let out = about.name(out.class(Class::Deliver).text("Consumer "));
+            let out = about.delivery(out.text(" delivers again "), delivery);
+            out.text(match why {
                 Redelivery::AckWait => ": no ack came in time",
                 Redelivery::Nak => ": a client sent a NAK",
                 Redelivery::Unknown => ": no ack has come so far",
@@ -74,14 +74,14 @@ pub(super) fn note(about: About<'_>, say: Say, what: &ConsumerNote) -> Say {
             .text(&format!(". This is delivery number {}", delivery.deliveries))
         }
         ConsumerNote::Acked { seq, all } => {
-            let say = about.name(say.class(Class::Ack).text("Consumer "));
-            let say = say.text(&format!(" has the ack for sequence {seq}"));
-            if *all { say.text(" and all before it") } else { say }
+            let out = about.name(out.class(Class::Ack).text("Consumer "));
+            let out = out.text(&format!(" has the ack for sequence {seq}"));
+            if *all { out.text(" and all before it") } else { out }
         }
         ConsumerNote::Nak { seq, delay } => {
-            let say = about.name(say.class(Class::Ack).text("Consumer "));
+            let out = about.name(out.class(Class::Ack).text("Consumer "));
             // After the last delivery that max_deliver allows, it gives up instead.
-            say.text(&format!(" gets a NAK for sequence {seq}: it should be delivered again")).text(
+            out.text(&format!(" gets a NAK for sequence {seq}: it should be delivered again")).text(
                 &match *delay {
                     Span::ZERO => " at once".to_owned(),
                     delay => format!(" in {}", brief(delay)),
@@ -89,43 +89,43 @@ pub(super) fn note(about: About<'_>, say: Say, what: &ConsumerNote) -> Say {
             )
         }
         ConsumerNote::InProgress { seq } => {
-            let say = about.name(say.class(Class::Ack).text("Consumer "));
-            say.text(&format!(
+            let out = about.name(out.class(Class::Ack).text("Consumer "));
+            out.text(&format!(
                 " hears that sequence {seq} is in progress: its ack wait starts again"
             ))
         }
         ConsumerNote::Terminated { seq } => {
-            let say = about.name(say.class(Class::Ack).text("Consumer "));
-            say.text(&format!(" gets a term for sequence {seq}: it will not deliver it again"))
+            let out = about.name(out.class(Class::Ack).text("Consumer "));
+            out.text(&format!(" gets a term for sequence {seq}: it will not deliver it again"))
         }
         ConsumerNote::AckWaitOver { seq } => {
-            let say = about.name(say.fault().text("Consumer "));
-            say.text(&format!(
+            let out = about.name(out.fault().text("Consumer "));
+            out.text(&format!(
                 " got no ack for sequence {seq} in time, so it will deliver it again"
             ))
         }
         ConsumerNote::GaveUp { seq, deliveries } => {
             let times =
                 if *deliveries == 1 { "1 delivery" } else { &format!("{deliveries} deliveries") };
-            about.name(say.fault().text("Consumer ")).text(&format!(
+            about.name(out.fault().text("Consumer ")).text(&format!(
                 " gives up on sequence {seq} after {times}, its max_deliver. The stream keeps the message"
             ))
         }
         ConsumerNote::PullWaits { reply, batch } => {
-            let say = about.name(say.class(Class::Control).text("Consumer "));
-            let say = say.text(" has nothing to deliver yet. The request of ");
-            about.client(say, reply).text(&format!(" for {} waits", count(*batch, "message")))
+            let out = about.name(out.class(Class::Control).text("Consumer "));
+            let out = out.text(" has nothing to deliver yet. The request of ");
+            about.client(out, reply).text(&format!(" for {} waits", count(*batch, "message")))
         }
         ConsumerNote::PullEnded { reply, code, text } => {
-            let say = about.name(say.class(Class::ControlReply).text("Consumer "));
-            let say = about.client(say.text(" ends the request of "), reply);
-            say.text(": ").code(&format!("{code} {text}"))
+            let out = about.name(out.class(Class::ControlReply).text("Consumer "));
+            let out = about.client(out.text(" ends the request of "), reply);
+            out.text(": ").code(&format!("{code} {text}"))
         }
         ConsumerNote::PullForgotten { reply } => {
-            let say = about.name(say.text("Consumer ")).text(" drops the request of ");
-            about.client(say, reply).text(", which no longer waits for messages")
+            let out = about.name(out.text("Consumer ")).text(" drops the request of ");
+            about.client(out, reply).text(", which no longer waits for messages")
         }
-        ConsumerNote::Stalled { pending } => about.name(say.text("Consumer ")).text(&format!(
+        ConsumerNote::Stalled { pending } => about.name(out.text("Consumer ")).text(&format!(
             " delivers nothing new: {} ack pending, and max_ack_pending allows no more",
             count(*pending, "message")
         )),

@@ -7,201 +7,222 @@ use crate::nats::Message;
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{Account, LeafOp, RaftFrame, RouteOp};
 use crate::view::Entity;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::traffic_class::is_api;
-use crate::view::model::caption_builder::{Say, inbox};
+use crate::view::model::caption_builder::{CaptionBuilder, inbox};
 
 use super::api_name::api_name;
 use super::bucket;
 use super::reply::{Reply, error_text, has, kind_of_reply};
 use super::work::{Answered, Pull};
 
-pub(super) fn client_op(cast: Cast<'_>, say: Say, op: &ClientOp, to: ProcId) -> Say {
+pub(super) fn client_op(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    op: &ClientOp,
+    to: ProcId,
+) -> CaptionBuilder {
     match op {
         ClientOp::Pub(message) if is_api(&message.subject) => match Pull::of(message) {
-            Some(pull) => pull.asks(cast, say, to),
-            None => say
+            Some(pull) => pull.asks(names, out, to),
+            None => out
                 .text(" sends ")
-                .who(cast, to)
+                .who(names, to)
                 .text(" an API request: ")
                 .code(&api_name(&message.subject)),
         },
         ClientOp::Pub(message) if message.subject.starts_with("$JS.ACK.") => {
             match Answered::of(message) {
-                Some(answered) => answered.says(cast, say, to),
-                None => say.text(" sends ").who(cast, to).text(" an ack"),
+                Some(answered) => answered.says(names, out, to),
+                None => out.text(" sends ").who(names, to).text(" an ack"),
             }
         }
-        ClientOp::Pub(message) => match bucket::publishes_message(say, message) {
-            Ok(say) => say.text(": it publishes ").message(&message.subject),
-            Err(say) => say.text(" publishes ").message(&message.subject),
+        ClientOp::Pub(message) => match bucket::publishes_message(out, message) {
+            Ok(out) => out.text(": it publishes ").message(&message.subject),
+            Err(out) => out.text(" publishes ").message(&message.subject),
         }
         .text(" to ")
-        .who(cast, to),
-        ClientOp::Connect(_) => say.text(" sends ").who(cast, to).text(" its name and options"),
+        .who(names, to),
+        ClientOp::Connect(_) => out.text(" sends ").who(names, to).text(" its name and options"),
         ClientOp::Sub { subject, queue, .. } => {
-            let say = say.text(" subscribes to ");
-            let say = match inbox(subject) {
-                Some(_) => say.text("its inbox"),
-                None => say.code(subject),
+            let out = out.text(" subscribes to ");
+            let out = match inbox(subject) {
+                Some(_) => out.text("its inbox"),
+                None => out.code(subject),
             };
-            let say = say.text(" at ").who(cast, to);
+            let out = out.text(" at ").who(names, to);
             match queue {
-                Some(queue) => say.text(", in queue group ").code(queue),
-                None => say,
+                Some(queue) => out.text(", in queue group ").code(queue),
+                None => out,
             }
         }
-        ClientOp::Unsub { .. } => say.text(" unsubscribes at ").who(cast, to),
-        ClientOp::Ping => pings(cast, say, to),
-        ClientOp::Pong => pongs(cast, say, to),
+        ClientOp::Unsub { .. } => out.text(" unsubscribes at ").who(names, to),
+        ClientOp::Ping => pings(names, out, to),
+        ClientOp::Pong => pongs(names, out, to),
     }
 }
 
-pub(super) fn server_op(cast: Cast<'_>, say: Say, op: &ServerOp, to: ProcId) -> Say {
+pub(super) fn server_op(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    op: &ServerOp,
+    to: ProcId,
+) -> CaptionBuilder {
     match op {
         ServerOp::Msg { message, .. } => match kind_of_reply(message) {
-            Reply::Stored(ack) => say
+            Reply::Stored(ack) => out
                 .text(" sends ")
-                .who(cast, to)
+                .who(names, to)
                 .text(" the ack: ")
                 .code(&ack.stream)
                 .text(&format!(" {} the message as sequence {}", has(&ack), ack.seq)),
             Reply::Refused => {
-                let say = say.text(" tells ").who(cast, to);
-                error_text(say.text(" that the stream rejected the message"), message)
+                let out = out.text(" tells ").who(names, to);
+                error_text(out.text(" that the stream rejected the message"), message)
             }
-            Reply::NoResponders => say
+            Reply::NoResponders => out
                 .text(" tells ")
-                .who(cast, to)
+                .who(names, to)
                 .text(" at once that the subject has no responders"),
-            Reply::Api => say.text(" answers ").who(cast, to),
+            Reply::Api => out.text(" answers ").who(names, to),
             Reply::ApiError => {
-                error_text(say.text(" sends ").who(cast, to).text(" an error"), message).fault()
+                error_text(out.text(" sends ").who(names, to).text(" an error"), message).fault()
             }
             Reply::Status(status) => {
-                let say = say.text(" sends ").who(cast, to);
-                say.text(" a status, not a message: ").code(&status)
+                let out = out.text(" sends ").who(names, to);
+                out.text(" a status, not a message: ").code(&status)
             }
             Reply::Trace => {
-                say.text(" gives ").who(cast, to).text(" a report of the traced message")
+                out.text(" gives ").who(names, to).text(" a report of the traced message")
             }
             Reply::No => {
-                let say = say.text(" delivers ").message(&message.subject);
-                let say = say.text(" to ").who(cast, to);
+                let out = out.text(" delivers ").message(&message.subject);
+                let out = out.text(" to ").who(names, to);
                 match Delivery::of(message) {
-                    Some(delivery) => say.text(&delivered(message, &delivery)),
-                    None => say,
+                    Some(delivery) => out.text(&delivered(message, &delivery)),
+                    None => out,
                 }
             }
         },
-        ServerOp::Info(_) => say.text(" sends ").who(cast, to).text(" its name and limits"),
-        ServerOp::Ok => say.text(" tells ").who(cast, to).text(" that it is done"),
+        ServerOp::Info(_) => out.text(" sends ").who(names, to).text(" its name and limits"),
+        ServerOp::Ok => out.text(" tells ").who(names, to).text(" that it is done"),
         ServerOp::Err(text) => {
-            say.text(" reports an error to ").who(cast, to).text(": ").code(text).fault()
+            out.text(" reports an error to ").who(names, to).text(": ").code(text).fault()
         }
-        ServerOp::Ping => pings(cast, say, to),
-        ServerOp::Pong => pongs(cast, say, to),
+        ServerOp::Ping => pings(names, out, to),
+        ServerOp::Pong => pongs(names, out, to),
     }
 }
 
-pub(super) fn route_op(cast: Cast<'_>, say: Say, op: &RouteOp, to: ProcId) -> Say {
+pub(super) fn route_op(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    op: &RouteOp,
+    to: ProcId,
+) -> CaptionBuilder {
     match op {
         RouteOp::Message { account: Account::System, message, .. } => {
             if message.subject.contains(".API.") {
-                let say = say.text(" passes the request on to ").who(cast, to);
-                if leads_meta(cast, to) { say.text(", the meta leader") } else { say }
+                let out = out.text(" passes the request on to ").who(names, to);
+                if leads_meta(names, to) { out.text(", the meta leader") } else { out }
             } else {
-                say.text(" sends the answer to ").who(cast, to)
+                out.text(" sends the answer to ").who(names, to)
             }
         }
         RouteOp::Message { message, to: meant, .. } => {
-            passed_on(cast, say, message, meant.as_deref(), to, false)
+            passed_on(names, out, message, meant.as_deref(), to, false)
         }
-        RouteOp::Info { .. } => say.text(" sends its name to ").who(cast, to),
-        RouteOp::Sub { subject, .. } => say
+        RouteOp::Info { .. } => out.text(" sends its name to ").who(names, to),
+        RouteOp::Sub { subject, .. } => out
             .text(" tells ")
-            .who(cast, to)
+            .who(names, to)
             .text(" that it has a subscriber for ")
             .subject(subject),
         RouteOp::Unsub { subject, .. } => {
-            let say = say.text(" tells ").who(cast, to).text(" that it has no subscriber for ");
-            say.subject(subject)
+            let out = out.text(" tells ").who(names, to).text(" that it has no subscriber for ");
+            out.subject(subject)
         }
         RouteOp::Proposal(_) => {
-            say.text(" proposes a change to ").who(cast, to).text(", the meta leader")
+            out.text(" proposes a change to ").who(names, to).text(", the meta leader")
         }
-        RouteOp::Raft(_) => say,
-        RouteOp::Ping => pings(cast, say, to),
-        RouteOp::Pong => pongs(cast, say, to),
+        RouteOp::Raft(_) => out,
+        RouteOp::Ping => pings(names, out, to),
+        RouteOp::Pong => pongs(names, out, to),
     }
 }
 
 /// Describes a message that a server forwards to another server of its cluster or over a leaf link.
 fn passed_on(
-    cast: Cast<'_>,
-    say: Say,
+    names: Names<'_>,
+    out: CaptionBuilder,
     message: &Message,
     meant: Option<&str>,
     to: ProcId,
     to_leaf: bool,
-) -> Say {
+) -> CaptionBuilder {
     let (verb, over) =
         if to_leaf { (" sends ", " over the leaf link to ") } else { (" routes ", " to ") };
-    let say_to = |say: Say, what: &str| say.text(verb).text(what).text(over).who(cast, to);
+    let say_to =
+        |out: CaptionBuilder, what: &str| out.text(verb).text(what).text(over).who(names, to);
     if let Some(meant) = meant {
-        let say = say.text(verb).message(&message.subject).text(over).who(cast, to);
-        return say.text(match meant {
+        let out = out.text(verb).message(&message.subject).text(over).who(names, to);
+        return out.text(match meant {
             _ if meant.starts_with("$JS.M.") => ", for a mirror",
             _ if meant.starts_with("$JS.S.") => ", for a stream that sources it",
             _ => ", where its receiver is connected",
         });
     }
     match kind_of_reply(message) {
-        Reply::Stored(_) => say_to(say, "the ack"),
-        Reply::Refused | Reply::ApiError => say_to(say, "the error"),
-        Reply::Api => say_to(say, "the answer"),
-        Reply::NoResponders => say_to(say, "the error “no responders”"),
-        Reply::Status(status) => say_to(say, &format!("the status “{status}”")),
-        Reply::Trace => say_to(say, "its report of the traced message"),
+        Reply::Stored(_) => say_to(out, "the ack"),
+        Reply::Refused | Reply::ApiError => say_to(out, "the error"),
+        Reply::Api => say_to(out, "the answer"),
+        Reply::NoResponders => say_to(out, "the error “no responders”"),
+        Reply::Status(status) => say_to(out, &format!("the status “{status}”")),
+        Reply::Trace => say_to(out, "its report of the traced message"),
         Reply::No => match (Pull::of(message), Answered::of(message)) {
-            (Some(pull), _) => pull.passed_on(cast, say, to),
-            (_, Some(answered)) => answered.passed_on(cast, say, to),
-            _ => routed(cast, say.text(verb), message, over, to),
+            (Some(pull), _) => pull.passed_on(names, out, to),
+            (_, Some(answered)) => answered.passed_on(names, out, to),
+            _ => routed(names, out.text(verb), message, over, to),
         },
     }
 }
 
-pub(super) fn leaf_op(cast: Cast<'_>, say: Say, op: &LeafOp, to: ProcId) -> Say {
+pub(super) fn leaf_op(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    op: &LeafOp,
+    to: ProcId,
+) -> CaptionBuilder {
     match op {
-        LeafOp::Message { message, .. } if is_api(&message.subject) => say
+        LeafOp::Message { message, .. } if is_api(&message.subject) => out
             .text(" passes the API request ")
             .code(&api_name(&message.subject))
             .text(" over the leaf link to ")
-            .who(cast, to),
+            .who(names, to),
         LeafOp::Message { message, to: meant, .. } => {
-            passed_on(cast, say, message, meant.as_deref(), to, true)
+            passed_on(names, out, message, meant.as_deref(), to, true)
         }
-        LeafOp::Info(_) => say.text(" sends its name over the leaf link to ").who(cast, to),
-        LeafOp::Connect(_) => say.text(" connects to ").who(cast, to).text(" as its leaf"),
+        LeafOp::Info(_) => out.text(" sends its name over the leaf link to ").who(names, to),
+        LeafOp::Connect(_) => out.text(" connects to ").who(names, to).text(" as its leaf"),
         LeafOp::Sub { subject, .. } => {
-            let say = say.text(" tells ").who(cast, to);
+            let out = out.text(" tells ").who(names, to);
             match domain_of(subject) {
                 _ if subject.starts_with("$LDS.") => {
-                    say.text(" its loop mark. If the mark comes back, the leaf links form a loop")
+                    out.text(" its loop mark. If the mark comes back, the leaf links form a loop")
                 }
-                Some(domain) => say.text(" that it reaches the API of domain ").code(domain),
-                None => say.text(" that its side has a subscriber for ").subject(subject),
+                Some(domain) => out.text(" that it reaches the API of domain ").code(domain),
+                None => out.text(" that its side has a subscriber for ").subject(subject),
             }
         }
         LeafOp::Unsub { subject, .. } => {
-            let say = say.text(" tells ").who(cast, to);
-            say.text(" that its side has no subscriber for ").subject(subject)
+            let out = out.text(" tells ").who(names, to);
+            out.text(" that its side has no subscriber for ").subject(subject)
         }
         LeafOp::Err(text) => {
-            say.text(" reports an error to ").who(cast, to).text(": ").code(text).fault()
+            out.text(" reports an error to ").who(names, to).text(": ").code(text).fault()
         }
-        LeafOp::Ping => pings(cast, say, to),
-        LeafOp::Pong => pongs(cast, say, to),
+        LeafOp::Ping => pings(names, out, to),
+        LeafOp::Pong => pongs(names, out, to),
     }
 }
 
@@ -221,50 +242,61 @@ fn delivered(message: &Message, delivery: &Delivery) -> String {
 }
 
 /// Adds "orders.new to n1, the leader of ORDERS".
-fn routed(cast: Cast<'_>, say: Say, message: &Message, over: &str, to: ProcId) -> Say {
-    let say = say.message(&message.subject).text(over).who(cast, to);
-    match cast.stream_for(to, &message.subject) {
+fn routed(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    message: &Message,
+    over: &str,
+    to: ProcId,
+) -> CaptionBuilder {
+    let out = out.message(&message.subject).text(over).who(names, to);
+    match names.stream_for(to, &message.subject) {
         Some((Entity::Stream { cluster, name }, Some(leader))) if leader == to => {
-            say.text(", the leader of ").stream(cluster, &name)
+            out.text(", the leader of ").stream(cluster, &name)
         }
-        _ => say.text(", which has a subscriber for it"),
+        _ => out.text(", which has a subscriber for it"),
     }
 }
 
-pub(super) fn raft_message(cast: Cast<'_>, say: Say, raft: &RaftFrame, to: ProcId) -> Say {
-    let group = |say: Say| say.group(cast, &raft.group, to);
+pub(super) fn raft_message(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    raft: &RaftFrame,
+    to: ProcId,
+) -> CaptionBuilder {
+    let group = |out: CaptionBuilder| out.group(names, &raft.group, to);
     match &raft.message {
         raft::Message::Append { entries, commit, .. } if entries.is_empty() => {
-            group(say.text(" tells ").who(cast, to).text(" that it still leads "))
+            group(out.text(" tells ").who(names, to).text(" that it still leads "))
                 .text(&format!(", and that its log is committed up to entry {commit}"))
         }
         raft::Message::Append { entries, .. } => {
             let (first, last) = (entries.first().map(|e| e.index), entries.last().map(|e| e.index));
             let what = indexes(first, last);
-            group(say.text(" sends ").who(cast, to).text(&what).text(" of the log of "))
+            group(out.text(" sends ").who(names, to).text(&what).text(" of the log of "))
         }
         raft::Message::AppendResponse { success: true, index, .. } => {
-            group(say.text(" tells ").who(cast, to).text(" that it has the log of "))
+            group(out.text(" tells ").who(names, to).text(" that it has the log of "))
                 .text(&format!(" up to entry {index}"))
         }
         raft::Message::AppendResponse { index, .. } => {
-            let say = say.text(" rejects the append of ").who(cast, to);
-            group(say.text(", and asks for the log of ")).text(&format!(" after entry {index}"))
+            let out = out.text(" rejects the append of ").who(names, to);
+            group(out.text(", and asks for the log of ")).text(&format!(" after entry {index}"))
         }
         raft::Message::VoteRequest { term, .. } => {
-            group(say.text(" asks ").who(cast, to).text(" for its vote, to lead "))
+            group(out.text(" asks ").who(names, to).text(" for its vote, to lead "))
                 .text(&format!(" in term {term}"))
         }
         raft::Message::VoteResponse { granted: true, term, .. } => {
-            group(say.text(" votes for ").who(cast, to).text(" as the leader of "))
+            group(out.text(" votes for ").who(names, to).text(" as the leader of "))
                 .text(&format!(" in term {term}"))
         }
         raft::Message::VoteResponse { term, .. } => {
-            group(say.text(" does not vote for ").who(cast, to).text(" as the leader of "))
+            group(out.text(" does not vote for ").who(names, to).text(" as the leader of "))
                 .text(&format!(" in term {term}"))
         }
         raft::Message::InstallSnapshot { last_index, .. } => {
-            group(say.text(" sends ").who(cast, to).text(" a snapshot of "))
+            group(out.text(" sends ").who(names, to).text(" a snapshot of "))
                 .text(&format!(", up to entry {last_index} of the log"))
         }
     }
@@ -278,17 +310,18 @@ fn indexes(first: Option<u64>, last: Option<u64>) -> String {
     }
 }
 
-fn leads_meta(cast: Cast<'_>, process: ProcId) -> bool {
-    cast.world()
+fn leads_meta(names: Names<'_>, process: ProcId) -> bool {
+    names
+        .world()
         .server(process)
         .and_then(|server| server.meta())
         .is_some_and(|meta| meta.is_leader())
 }
 
-fn pings(cast: Cast<'_>, say: Say, to: ProcId) -> Say {
-    say.text(" asks ").who(cast, to).text(" whether it is still there")
+fn pings(names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
+    out.text(" asks ").who(names, to).text(" whether it is still there")
 }
 
-fn pongs(cast: Cast<'_>, say: Say, to: ProcId) -> Say {
-    say.text(" tells ").who(cast, to).text(" that it is still there")
+fn pongs(names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
+    out.text(" tells ").who(names, to).text(" that it is still there")
 }

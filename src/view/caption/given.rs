@@ -1,7 +1,7 @@
 //! Short descriptions of inputs, for the list of branches and for the actions of a lesson.
 
 use crate::client::behaviour::describe_changes;
-use crate::view::model::caption_builder::Say;
+use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::Input;
 
 use super::describe_call;
@@ -10,7 +10,7 @@ use super::describe_call;
 pub fn describe_input(input: &Input) -> String {
     match input {
         Input::Call { client, call } => {
-            let said = describe_call(Say::default().text(client), call).done().text();
+            let said = describe_call(CaptionBuilder::default().text(client), call).done().text();
             said.trim_end_matches('.').to_owned()
         }
         Input::AddClient(spec) => format!("{} is added", spec.name),

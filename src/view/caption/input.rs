@@ -8,9 +8,9 @@ use crate::jetstream::raft::ElectionBias;
 use crate::kernel::{CloseReason, EventKind, Loss, ProcId, Trap};
 use crate::server::{Condition, Record};
 use crate::view::base::format::{count, link_properties};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::model::Caption;
-use crate::view::model::caption_builder::{Say, inbox};
+use crate::view::model::caption_builder::{CaptionBuilder, inbox};
 use crate::world::bucket::Place;
 use crate::world::{Event, Fault, NodeInput};
 
@@ -18,24 +18,24 @@ use super::api_name::api_name;
 use super::bucket::{self, Written};
 
 /// Returns the caption for an event that is neither traffic nor a note.
-pub(super) fn from_outside(cast: Cast<'_>, event: &Event) -> Caption {
-    let say = Say::about(event.id);
+pub(super) fn from_outside(names: Names<'_>, event: &Event) -> Caption {
+    let out = CaptionBuilder::about(event.id);
     let me = event.place;
     match &event.kind {
-        EventKind::Started => say.who(cast, me).text(" starts"),
+        EventKind::Started => out.who(names, me).text(" starts"),
         EventKind::Crashed { loss } => {
-            let say = say.fault().who(cast, me).text(" crashes");
-            match (held_at_death(cast, me).as_slice(), loss) {
-                ([], Loss::Memory) => say.text(". Everything in its memory is lost"),
-                ([], Loss::Disk) => say.text(". Its memory and its disk are lost"),
+            let out = out.fault().who(names, me).text(" crashes");
+            match (held_at_death(names, me).as_slice(), loss) {
+                ([], Loss::Memory) => out.text(". Everything in its memory is lost"),
+                ([], Loss::Disk) => out.text(". Its memory and its disk are lost"),
                 ([], Loss::Unsynced) => {
-                    say.text(": the power fails. Everything not yet written to its disk is lost")
+                    out.text(": the power fails. Everything not yet written to its disk is lost")
                 }
-                ([one], _) => say.text(&format!(
+                ([one], _) => out.text(&format!(
                     " while it works on sequence {} of {}. It has not acknowledged it",
                     one.seq, one.stream
                 )),
-                ([one, others @ ..], _) => say.text(&format!(
+                ([one, others @ ..], _) => out.text(&format!(
                     " while it works on sequence {} of {} and holds {} more. It has acknowledged none",
                     one.seq,
                     one.stream,
@@ -44,97 +44,102 @@ pub(super) fn from_outside(cast: Cast<'_>, event: &Event) -> Caption {
             }
         }
         EventKind::Removed => {
-            say.who(cast, me).text(" leaves. It closes its connection and does not come back")
+            out.who(names, me).text(" leaves. It closes its connection and does not come back")
         }
         EventKind::Paused => {
-            say.fault().who(cast, me).text(" freezes. Its connections stay open, but it does nothing")
+            out.fault().who(names, me).text(" freezes. Its connections stay open, but it does nothing")
         }
         EventKind::Resumed => {
-            say.who(cast, me).text(" runs again and handles everything that arrived meanwhile")
+            out.who(names, me).text(" runs again and handles everything that arrived meanwhile")
         }
-        EventKind::LinkCut { peer } => say
+        EventKind::LinkCut { peer } => out
             .fault()
             .text("The link between ")
-            .who(cast, me)
+            .who(names, me)
             .text(" and ")
-            .who(cast, *peer)
+            .who(names, *peer)
             .text(" is cut. Both ends notice, and everything on its way is lost"),
-        EventKind::LinkBlocked { peer } => say
+        EventKind::LinkBlocked { peer } => out
             .fault()
             .text("Nothing gets from ")
-            .who(cast, me)
+            .who(names, me)
             .text(" to ")
-            .who(cast, *peer)
+            .who(names, *peer)
             .text(" now, and neither side notices"),
-        EventKind::LinkHealed { peer } => say
+        EventKind::LinkHealed { peer } => out
             .text("The link between ")
-            .who(cast, me)
+            .who(names, me)
             .text(" and ")
-            .who(cast, *peer)
+            .who(names, *peer)
             .text(" works again"),
         EventKind::LinkChanged { peer, spec } => {
-            let say = say.text("The link between ").who(cast, me).text(" and ").who(cast, *peer);
-            say.text(&format!(" now takes {}", link_properties(spec)))
+            let out = out.text("The link between ").who(names, me).text(" and ").who(names, *peer);
+            out.text(&format!(" now takes {}", link_properties(spec)))
         }
-        EventKind::TrapSet { trap: Trap::Lose } => say
+        EventKind::TrapSet { trap: Trap::Lose } => out
             .fault()
             .text("The next ack to or from ")
-            .who(cast, me)
+            .who(names, me)
             .text(" will get lost"),
         EventKind::TrapSet { trap: Trap::Twice } => {
-            say.fault().who(cast, me).text(" will publish its next message twice")
+            out.fault().who(names, me).text(" will publish its next message twice")
         }
-        EventKind::TrapSet { trap: Trap::Crash } => say
+        EventKind::TrapSet { trap: Trap::Crash } => out
             .fault()
-            .who(cast, me)
+            .who(names, me)
             .text(" will be killed after it appends the next message, before it replies"),
         EventKind::TrapsCleared => {
-            say.who(cast, me).text(" will lose no ack and publish nothing twice")
+            out.who(names, me).text(" will lose no ack and publish nothing twice")
         }
-        EventKind::Endless => say
+        EventKind::Endless => out
             .fault()
             .text("Messages go round in an endless loop at ")
-            .who(cast, me)
+            .who(names, me)
             .text(", so time passes: look for streams or apps that send to each other"),
-        EventKind::Input(NodeInput::Condition(what)) => return condition(cast, say, me, what).done(),
-        EventKind::Input(_) => say.who(cast, me).text(" gets a command"),
-        EventKind::Dialled { to, .. } => say.who(cast, me).text(" connects to ").who(cast, *to),
+        EventKind::Input(NodeInput::Condition(what)) => return condition(names, out, me, what).done(),
+        EventKind::Input(_) => out.who(names, me).text(" gets a command"),
+        EventKind::Dialled { to, .. } => out.who(names, me).text(" connects to ").who(names, *to),
         EventKind::Opened { peer, .. } => {
-            say.who(cast, me).text(" is connected to ").who(cast, *peer)
+            out.who(names, me).text(" is connected to ").who(names, *peer)
         }
         EventKind::Closed { peer, reason, .. } => {
-            let (say, what) = match reason {
-                CloseReason::Refused => (say, " cannot connect to "),
-                _ => (say.fault(), " loses its connection to "),
+            let (out, what) = match reason {
+                CloseReason::Refused => (out, " cannot connect to "),
+                _ => (out.fault(), " loses its connection to "),
             };
-            say.who(cast, me).text(what).who(cast, *peer).text(": ").text(reason.describe())
+            out.who(names, me).text(what).who(names, *peer).text(": ").text(reason.describe())
         }
-        EventKind::Timer(_) => say.text("A timer of ").who(cast, me).text(" fires"),
-        _ => say.text("Something happens at ").who(cast, me),
+        EventKind::Timer(_) => out.text("A timer of ").who(names, me).text(" fires"),
+        _ => out.text("Something happens at ").who(names, me),
     }
     .done()
 }
 
 /// Describes a change of a server's machine, or of its chances in the next election.
-fn condition(cast: Cast<'_>, say: Say, me: ProcId, what: &Condition) -> Say {
+fn condition(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    me: ProcId,
+    what: &Condition,
+) -> CaptionBuilder {
     if let Some(fault) = Fault::of_machine("{}", what) {
-        let say = if fault.value == 0 { say } else { say.fault() };
+        let out = if fault.value == 0 { out } else { out.fault() };
         let sentence = capitalized(&fault.sentence());
         let (before, after) = sentence.split_once("{}").unwrap_or((&sentence, ""));
-        return say.text(before).who(cast, me).text(after);
+        return out.text(before).who(names, me).text(after);
     }
     match what {
         Condition::Damage(Some(damage)) => {
-            let say = say.fault().text("A bit flips on the disk of ").who(cast, me).text(": ");
+            let out = out.fault().text("A bit flips on the disk of ").who(names, me).text(": ");
             match damage.record {
-                Record::Message(seq) => say.text(&format!("sequence {seq} of ")),
-                Record::Entry(index) => say.text(&format!("entry {index} in the log of ")),
+                Record::Message(seq) => out.text(&format!("sequence {seq} of ")),
+                Record::Entry(index) => out.text(&format!("entry {index} in the log of ")),
             }
             .code(&damage.stream)
             .text(" cannot be read there any more")
         }
-        Condition::Damage(None) => say.text("The disk of ").who(cast, me).text(" is repaired"),
-        Condition::ElectionBias { bias, .. } => say.who(cast, me).text(match bias {
+        Condition::Damage(None) => out.text("The disk of ").who(names, me).text(" is repaired"),
+        Condition::ElectionBias { bias, .. } => out.who(names, me).text(match bias {
             None => " leaves its next election to chance",
             Some(ElectionBias::First) => " will be the first to campaign at the next election",
             Some(ElectionBias::Last) => " will not be the first to campaign at the next election",
@@ -142,94 +147,94 @@ fn condition(cast: Cast<'_>, say: Say, me: ProcId, what: &Condition) -> Say {
                 " will campaign with all the others at the next election"
             }
         }),
-        _ => say,
+        _ => out,
     }
 }
 
 /// Returns the messages an application was working on when it crashed.
-fn held_at_death(cast: Cast<'_>, process: ProcId) -> Vec<Arc<Task>> {
-    match cast.world().client(process).and_then(Client::activity) {
+fn held_at_death(names: Names<'_>, process: ProcId) -> Vec<Arc<Task>> {
+    match names.world().client(process).and_then(Client::activity) {
         Some(Activity::Crashed { tasks }) => tasks,
         _ => Vec::new(),
     }
 }
 
 /// Adds " publishes orders.new", or the effect on a bucket or an object store.
-fn publishes(say: Say, message: &Draft) -> Say {
+fn publishes(out: CaptionBuilder, message: &Draft) -> CaptionBuilder {
     let header = |name: &str| {
         let found = message.headers.iter().find(|(other, _)| other == name);
         found.map(|(_, value)| value.clone())
     };
     let (subject, payload) = (message.subject.as_str(), message.text.as_bytes());
-    match bucket::publishes(say, &Written { subject, header: &header, payload }) {
-        Ok(say) => say,
-        Err(say) => say.text(" publishes ").code(subject),
+    match bucket::publishes(out, &Written { subject, header: &header, payload }) {
+        Ok(out) => out,
+        Err(out) => out.text(" publishes ").code(subject),
     }
 }
 
 /// Adds the description of a call, to follow the client's name: " publishes orders.new".
-pub fn describe_call(say: Say, call: &Call) -> Say {
-    let times = |say: Say, n: u32| {
-        if n == 1 { say } else { say.text(&format!(" {}", count(u64::from(n), "time"))) }
+pub fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder {
+    let times = |out: CaptionBuilder, n: u32| {
+        if n == 1 { out } else { out.text(&format!(" {}", count(u64::from(n), "time"))) }
     };
     match call {
-        Call::Publish { message, count } => times(publishes(say, message), *count),
+        Call::Publish { message, count } => times(publishes(out, message), *count),
         Call::JsPublish { message, count, .. } => {
-            times(publishes(say, message), *count).text(match Place::of(&message.subject) {
+            times(publishes(out, message), *count).text(match Place::of(&message.subject) {
                 Some(_) => ", and waits for the ack",
                 None => " and waits for the ack",
             })
         }
         Call::JsPublishAll { message, count: n, atomic, .. } => {
-            let say = say.text(&format!(" publishes {} on ", count(u64::from(*n), "message")));
-            say.code(&message.subject).text(if *atomic {
+            let out = out.text(&format!(" publishes {} on ", count(u64::from(*n), "message")));
+            out.code(&message.subject).text(if *atomic {
                 " as one batch: the stream stores all of them or none"
             } else {
                 " at once and waits for all acks"
             })
         }
-        Call::Request { message, .. } => say.text(" sends a request to ").code(&message.subject),
-        Call::Api { subject, .. } => say.text(" asks the JetStream API: ").code(&api_name(subject)),
+        Call::Request { message, .. } => out.text(" sends a request to ").code(&message.subject),
+        Call::Api { subject, .. } => out.text(" asks the JetStream API: ").code(&api_name(subject)),
         Call::Subscribe { subject, queue, .. } => {
-            let say = match inbox(subject) {
-                Some(_) => say.text(" subscribes to its inbox"),
-                None => say.text(" subscribes to ").code(subject),
+            let out = match inbox(subject) {
+                Some(_) => out.text(" subscribes to its inbox"),
+                None => out.text(" subscribes to ").code(subject),
             };
             match queue {
-                Some(queue) => say.text(" in queue group ").code(queue),
-                None => say,
+                Some(queue) => out.text(" in queue group ").code(queue),
+                None => out,
             }
         }
-        Call::Reply { subject, .. } => say.text(" answers requests to ").code(subject),
-        Call::Next { stream, consumer, batch, .. } => say
+        Call::Reply { subject, .. } => out.text(" answers requests to ").code(subject),
+        Call::Next { stream, consumer, batch, .. } => out
             .text(&format!(" asks for {} from consumer ", count(u64::from(*batch), "message")))
             .code(consumer)
             .text(" of ")
             .code(stream),
         Call::Consume { stream, consumer, .. } => match consumer {
-            Some(consumer) => say.text(" reads consumer ").code(consumer).text(" of ").code(stream),
-            None => say.text(" reads ").code(stream).text(" through a consumer of its own"),
+            Some(consumer) => out.text(" reads consumer ").code(consumer).text(" of ").code(stream),
+            None => out.text(" reads ").code(stream).text(" through a consumer of its own"),
         },
         Call::Ordered { stream, .. } => {
-            say.text(" reads ").code(stream).text(" through an ordered consumer")
+            out.text(" reads ").code(stream).text(" through an ordered consumer")
         }
         Call::Backup { stream, directory, .. } => {
-            let say = say.text(" backs up ").code(stream).text(" to its directory ");
-            say.code(directory)
+            let out = out.text(" backs up ").code(stream).text(" to its directory ");
+            out.code(directory)
         }
         Call::Restore { directory, .. } => {
-            say.text(" restores the backup in its directory ").code(directory)
+            out.text(" restores the backup in its directory ").code(directory)
         }
-        Call::Kv(op) => super::kv::describe(say, op),
-        Call::Object(op) => super::object::describe(say, op),
-        Call::Upload(upload) => super::object::describe_upload(say, upload),
-        Call::Answer { answer, .. } => say.text(match answer {
+        Call::Kv(op) => super::kv::describe(out, op),
+        Call::Object(op) => super::object::describe(out, op),
+        Call::Upload(upload) => super::object::describe_upload(out, upload),
+        Call::Answer { answer, .. } => out.text(match answer {
             Answer::Ack => " acknowledges a message",
             Answer::Nak { .. } => " sends a NAK for a message",
             Answer::Term { .. } => " sends a term for a message",
             Answer::InProgress => " reports that it is still working on a message",
         }),
-        Call::Flush => say.text(" waits until its server has handled everything it sent"),
-        Call::Cancel { op } => say.text(&format!(" ends operation {}", op.0)),
+        Call::Flush => out.text(" waits until its server has handled everything it sent"),
+        Call::Cancel { op } => out.text(&format!(" ends operation {}", op.0)),
     }
 }

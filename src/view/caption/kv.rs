@@ -4,60 +4,60 @@ use crate::client::KvAppEvent;
 use crate::client::kv::{KvError, KvResult, Op, OpKind, Operation};
 use crate::view::base::format::{count, list};
 use crate::view::base::traffic_class::Class;
-use crate::view::model::caption_builder::Say;
+use crate::view::model::caption_builder::CaptionBuilder;
 
 /// Adds the description of a call, to follow the client's name: " puts db.host = localhost into bucket
 /// config".
-pub(super) fn describe(say: Say, op: &Op) -> Say {
-    let bucket = |say: Say| say.code(&op.bucket);
-    let key = |say: Say| bucket(say.code(&op.key).text(" of bucket "));
+pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
+    let bucket = |out: CaptionBuilder| out.code(&op.bucket);
+    let key = |out: CaptionBuilder| bucket(out.code(&op.key).text(" of bucket "));
     match op.act {
-        OpKind::Add => bucket(say.text(" creates bucket ")),
-        OpKind::Edit => bucket(say.text(" changes bucket ")),
-        OpKind::Remove => bucket(say.text(" deletes bucket ")),
-        OpKind::Status => bucket(say.text(" looks at bucket ")),
-        OpKind::Buckets => say.text(" lists all buckets"),
-        OpKind::Put => key(say.text(" puts ").code(&op.value).text(" into ")),
+        OpKind::Add => bucket(out.text(" creates bucket ")),
+        OpKind::Edit => bucket(out.text(" changes bucket ")),
+        OpKind::Remove => bucket(out.text(" deletes bucket ")),
+        OpKind::Status => bucket(out.text(" looks at bucket ")),
+        OpKind::Buckets => out.text(" lists all buckets"),
+        OpKind::Put => key(out.text(" puts ").code(&op.value).text(" into ")),
         OpKind::Create => {
-            key(say.text(" creates ")).text(" as ").code(&op.value).text(", if it has no value yet")
+            key(out.text(" creates ")).text(" as ").code(&op.value).text(", if it has no value yet")
         }
         OpKind::Update => {
             let last = op.revision.unwrap_or(0);
-            key(say.text(" updates "))
+            key(out.text(" updates "))
                 .text(" to ")
                 .code(&op.value)
                 .text(&format!(", if it is still at revision {last}"))
         }
         OpKind::Get => match op.revision {
-            Some(revision) => key(say.text(&format!(" gets revision {revision} of "))),
-            None => key(say.text(" gets ")),
+            Some(revision) => key(out.text(&format!(" gets revision {revision} of "))),
+            None => key(out.text(" gets ")),
         },
-        OpKind::Delete => key(say.text(" deletes ")),
-        OpKind::Purge => key(say.text(" purges ")).text(", with its history"),
-        OpKind::PurgeDeletes => bucket(say.text(" cleans up the deleted keys of bucket ")),
-        OpKind::Keys => bucket(say.text(" lists the keys of bucket ")),
-        OpKind::Entries => bucket(say.text(" reads all values of bucket ")),
-        OpKind::History => key(say.text(" reads the history of ")),
+        OpKind::Delete => key(out.text(" deletes ")),
+        OpKind::Purge => key(out.text(" purges ")).text(", with its history"),
+        OpKind::PurgeDeletes => bucket(out.text(" cleans up the deleted keys of bucket ")),
+        OpKind::Keys => bucket(out.text(" lists the keys of bucket ")),
+        OpKind::Entries => bucket(out.text(" reads all values of bucket ")),
+        OpKind::History => key(out.text(" reads the history of ")),
         OpKind::Watch => match op.keys.as_slice() {
-            [] => bucket(say.text(" watches bucket ")),
-            keys => bucket(say.text(" watches ").code(&list(keys)).text(" of bucket ")),
+            [] => bucket(out.text(" watches bucket ")),
+            keys => bucket(out.text(" watches ").code(&list(keys)).text(" of bucket ")),
         },
     }
 }
 
 /// Adds the result of a call, to follow the client's name.
-pub(super) fn ended(say: Say, result: &Result<KvResult, KvError>) -> Say {
+pub(super) fn ended(out: CaptionBuilder, result: &Result<KvResult, KvError>) -> CaptionBuilder {
     match result {
-        Ok(got) => say.class(Class::ControlReply).text(" gets the answer: ").text(&text(got)),
-        Err(KvError::WrongLast(error)) => say
+        Ok(got) => out.class(Class::ControlReply).text(" gets the answer: ").text(&text(got)),
+        Err(KvError::WrongLast(error)) => out
             .fault()
             .text(" cannot update the key: it is not at that revision. The server reports ")
             .code(&error.description),
-        Err(KvError::Exists(error)) => say
+        Err(KvError::Exists(error)) => out
             .fault()
             .text(" cannot create the key: it already has a value. The server reports ")
             .code(&error.description),
-        Err(why) => say.fault().text(" gets an error: ").code(&why.to_string()),
+        Err(why) => out.fault().text(" gets an error: ").code(&why.to_string()),
     }
 }
 
@@ -72,14 +72,14 @@ pub(super) fn kind(kind: &str) -> String {
 }
 
 /// Adds an event that matters to an application with a bucket, to follow its name.
-pub(super) fn turn(say: Say, turn: KvAppEvent, text: &str) -> Say {
-    let (say, what) = match turn {
-        KvAppEvent::Leads => (say, " is the leader now: "),
-        KvAppEvent::StepsDown => (say.fault(), " is no longer the leader: "),
-        KvAppEvent::Reloads => (say.class(Class::Deliver), " updates its values: "),
-        KvAppEvent::Loses => (say.fault(), " was too late and reads again: "),
+pub(super) fn turn(out: CaptionBuilder, turn: KvAppEvent, text: &str) -> CaptionBuilder {
+    let (out, what) = match turn {
+        KvAppEvent::Leads => (out, " is the leader now: "),
+        KvAppEvent::StepsDown => (out.fault(), " is no longer the leader: "),
+        KvAppEvent::Reloads => (out.class(Class::Deliver), " updates its values: "),
+        KvAppEvent::Loses => (out.fault(), " was too late and reads again: "),
     };
-    say.text(what).text(text)
+    out.text(what).text(text)
 }
 
 /// Returns the result of a call in a few words.

@@ -29,11 +29,11 @@ use crate::server;
 use crate::world::bucket::Kind;
 use crate::world::{Event, Note};
 
-use super::base::names::Cast;
+use super::base::names::Names;
 use super::events::kinds;
 use super::events::step_index::Hop;
 use super::model::Caption;
-use super::model::caption_builder::Say;
+use super::model::caption_builder::CaptionBuilder;
 
 pub use api_name::api_name;
 pub use given::describe_input;
@@ -45,14 +45,14 @@ pub use work::{Answered, Pull};
 const RECENT: usize = 20_000;
 
 /// Returns the recent events before this one, the newest first.
-fn before(cast: Cast<'_>, event: EventId) -> impl Iterator<Item = &Event> {
-    cast.trace().iter().rev().skip_while(move |other| other.id >= event).take(RECENT)
+fn before(names: Names<'_>, event: EventId) -> impl Iterator<Item = &Event> {
+    names.trace().iter().rev().skip_while(move |other| other.id >= event).take(RECENT)
 }
 
 /// The events of one step.
 #[derive(Debug, Clone, Copy)]
 struct Step<'a> {
-    cast: Cast<'a>,
+    names: Names<'a>,
     first: EventId,
     end: EventId,
 }
@@ -60,7 +60,7 @@ struct Step<'a> {
 impl<'a> Step<'a> {
     fn events(self) -> impl Iterator<Item = &'a Event> {
         let end = self.end;
-        self.cast.trace().since(self.first).take(end.0.saturating_sub(self.first.0) as usize)
+        self.names.trace().since(self.first).take(end.0.saturating_sub(self.first.0) as usize)
     }
 
     /// Returns the result for the first server note of the step that fits.
@@ -73,8 +73,8 @@ impl<'a> Step<'a> {
 }
 
 /// Returns the caption for a hop.
-pub fn hop(cast: Cast<'_>, hop: &Hop) -> Caption {
-    let step = Step { cast, first: hop.first, end: hop.end };
+pub fn hop(names: Names<'_>, hop: &Hop) -> Caption {
+    let step = Step { names, first: hop.first, end: hop.end };
     let mut best: Option<(u8, &Event)> = None;
     for event in step.events() {
         let weight = kinds::of(event).weight;
@@ -86,39 +86,39 @@ pub fn hop(cast: Cast<'_>, hop: &Hop) -> Caption {
     let Some((_, event)) = best else { return Caption::default() };
     let caption = match &event.kind {
         EventKind::Note(Note::Server(note)) => note::server(step, event, note),
-        EventKind::Note(Note::Client(note)) => client_note::told(cast, event, note),
+        EventKind::Note(Note::Client(note)) => client_note::told(names, event, note),
         EventKind::Arrived { sent, .. } => traffic::arrived(step, event, *sent),
-        _ => self::event(cast, event),
+        _ => self::event(names, event),
     };
     Caption { class: caption.class.or(hop.class), ..caption }
 }
 
 /// Returns the caption for a single event.
-pub fn event(cast: Cast<'_>, event: &Event) -> Caption {
-    let step = Step { cast, first: event.id, end: EventId(event.id.0 + 1) };
+pub fn event(names: Names<'_>, event: &Event) -> Caption {
+    let step = Step { names, first: event.id, end: EventId(event.id.0 + 1) };
     match &event.kind {
-        EventKind::Sent { .. } => traffic::sent(cast, event),
-        EventKind::Arrived { sent, .. } => traffic::arrives(cast, event, *sent),
-        EventKind::Dropped { sent, reason } => traffic::lost(cast, event, *sent, *reason),
-        EventKind::Retransmitted { times, .. } => traffic::again(cast, event, *times),
+        EventKind::Sent { .. } => traffic::sent(names, event),
+        EventKind::Arrived { sent, .. } => traffic::arrives(names, event, *sent),
+        EventKind::Dropped { sent, reason } => traffic::lost(names, event, *sent, *reason),
+        EventKind::Retransmitted { times, .. } => traffic::again(names, event, *times),
         EventKind::Note(Note::Server(note)) => note::server(step, event, note),
-        EventKind::Note(Note::Client(note)) => client_note::told(cast, event, note),
-        _ => input::from_outside(cast, event),
+        EventKind::Note(Note::Client(note)) => client_note::told(names, event, note),
+        _ => input::from_outside(names, event),
     }
 }
 
 /// Returns the caption for the beginning, before anything has happened. `invites`: it says what to do next.
-pub fn beginning(cast: Cast<'_>, invites: bool) -> Caption {
-    let streams = cast.world().streams();
+pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
+    let streams = names.world().streams();
     let Some(stream) = streams.first() else {
         let text = "Everything is at rest. Create a stream to begin.";
-        return Caption { event: None, ..Say::about(EventId(0)).text(text).done() };
+        return Caption { event: None, ..CaptionBuilder::about(EventId(0)).text(text).done() };
     };
     let works = |client: &Client| {
         use Activity::{Preparing, Publishing, Working};
         matches!(client.activity(), Some(Preparing { .. } | Publishing { .. } | Working { .. }))
     };
-    let (first, last) = match cast.world().clients().any(|(_, _, client)| works(client)) {
+    let (first, last) = match names.world().clients().any(|(_, _, client)| works(client)) {
         true => ("The apps are at work: ", ". Press Play and follow a message."),
         false => (
             "Everything is at rest: ",
@@ -129,10 +129,10 @@ pub fn beginning(cast: Cast<'_>, invites: bool) -> Caption {
             },
         ),
     };
-    let say = Say::about(EventId(0)).text(first);
-    let say = match stream.leader() {
-        Some(leader) => say.who(cast, leader).text(" leads ").stream(stream.cluster, stream.name),
-        None => say.stream(stream.cluster, stream.name).text(" has no leader"),
+    let out = CaptionBuilder::about(EventId(0)).text(first);
+    let out = match stream.leader() {
+        Some(leader) => out.who(names, leader).text(" leads ").stream(stream.cluster, stream.name),
+        None => out.stream(stream.cluster, stream.name).text(" has no leader"),
     };
-    Caption { event: None, ..say.text(if invites { last } else { "" }).done() }
+    Caption { event: None, ..out.text(if invites { last } else { "" }).done() }
 }

@@ -3,11 +3,11 @@
 use crate::kernel::{EventKind, ProcId};
 use crate::server::{self, Frame, LeafOp, Removal, RouteOp};
 use crate::view::base::format::count;
-use crate::view::base::names::{Cast, GroupOf};
+use crate::view::base::names::{GroupOf, Names};
 use crate::view::base::traffic_class::Class;
 use crate::view::events::traced::Part;
 use crate::view::model::Caption;
-use crate::view::model::caption_builder::Say;
+use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::{Event, Note};
 
 use super::bucket;
@@ -16,144 +16,144 @@ use super::{Step, before};
 /// Returns the caption for a note of a server, taking into account the other events of its step.
 pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Caption {
     use server::Note;
-    let (cast, me) = (step.cast, event.place);
-    let say = Say::about(event.id);
+    let (names, me) = (step.names, event.place);
+    let out = CaptionBuilder::about(event.id);
     match note {
         Note::Proposed { group, index, .. } => {
-            let say = say.class(Class::Replicate).who(cast, me);
-            let say = say.text(", the leader of ").group(cast, group, me).text(", adds ");
-            let say = match arrived(step) {
-                Some(Told::Subject(subject)) => say.message(&subject),
-                Some(Told::Words(words)) => say.text(&words),
-                None => say.text("the change"),
+            let out = out.class(Class::Replicate).who(names, me);
+            let out = out.text(", the leader of ").group(names, group, me).text(", adds ");
+            let out = match arrived(step) {
+                Some(Told::Subject(subject)) => out.message(&subject),
+                Some(Told::Words(words)) => out.text(&words),
+                None => out.text("the change"),
             };
-            let say = say.text(&format!(" to its log as entry {index}"));
+            let out = out.text(&format!(" to its log as entry {index}"));
             match receivers(step, group).as_slice() {
-                [] => say,
-                others => say.text(" and sends it to ").all(cast, others),
+                [] => out,
+                others => out.text(" and sends it to ").all(names, others),
             }
         }
         Note::Appended { group, index, .. } => {
-            let say = say.class(Class::ReplicateAck).who(cast, me);
-            say.text(&format!(" adds entry {index} to its log of "))
-                .group(cast, group, me)
+            let out = out.class(Class::ReplicateAck).who(names, me);
+            out.text(&format!(" adds entry {index} to its log of "))
+                .group(names, group, me)
                 .text(" and tells the leader")
         }
-        Note::Committed { group, index, .. } => committed(step, say, me, group, *index),
+        Note::Committed { group, index, .. } => committed(step, out, me, group, *index),
         Note::Campaigned { group, term } => {
-            let say = say.class(Class::Vote).who(cast, me);
-            let (before, after) = match has_resigned(cast, event, group) {
+            let out = out.class(Class::Vote).who(names, me);
+            let (before, after) = match has_resigned(names, event, group) {
                 true => (" wants to replace the former leader of ", ""),
                 false => (" has not heard from the leader of ", " for too long"),
             };
-            say.text(before)
-                .group(cast, group, me)
+            out.text(before)
+                .group(names, group, me)
                 .text(&format!("{after}, so it asks for votes in term {term}"))
         }
-        Note::Voted { group, term, candidate } => say
+        Note::Voted { group, term, candidate } => out
             .class(Class::Vote)
-            .who(cast, me)
+            .who(names, me)
             .text(" votes for ")
-            .who(cast, *candidate)
+            .who(names, *candidate)
             .text(" as the leader of ")
-            .group(cast, group, me)
+            .group(names, group, me)
             .text(&format!(
                 " in term {term}: this is its only vote in that term, and its own log is no newer"
             )),
-        Note::Elected { group, term } => say
+        Note::Elected { group, term } => out
             .class(Class::Vote)
-            .who(cast, me)
+            .who(names, me)
             .text(" has a majority of the votes and leads ")
-            .group(cast, group, me)
+            .group(names, group, me)
             .text(&format!(" in term {term}")),
-        Note::LostLeadership { group, why, .. } => say
+        Note::LostLeadership { group, why, .. } => out
             .class(Class::Vote)
             .fault()
-            .who(cast, me)
+            .who(names, me)
             .text(" no longer leads ")
-            .group(cast, group, me)
+            .group(names, group, me)
             .text(": ")
             .text(why),
-        Note::QuorumLost { group } => say
+        Note::QuorumLost { group } => out
             .fault()
-            .who(cast, me)
+            .who(names, me)
             .text(" has not heard from a majority of ")
-            .group(cast, group, me)
+            .group(names, group, me)
             .text(" for too long, so it cannot commit anything"),
-        Note::SnapshotInstalled { group, index } => say
+        Note::SnapshotInstalled { group, index } => out
             .class(Class::Replicate)
-            .who(cast, me)
+            .who(names, me)
             .text(" was too far behind, so it takes a snapshot of ")
-            .group(cast, group, me)
+            .group(names, group, me)
             .text(&format!(", up to entry {index} of the log")),
         Note::MembersChanged { group, members } => {
-            let say = say.class(Class::Replicate).who(cast, me).text(" now has ");
-            let say = say.all(cast, members).text(match members.len() {
+            let out = out.class(Class::Replicate).who(names, me).text(" now has ");
+            let out = out.all(names, members).text(match members.len() {
                 1 => " as the only member of ",
                 _ => " as the members of ",
             });
             let majority = members.len() / 2 + 1;
-            say.group(cast, group, me)
+            out.group(names, group, me)
                 .text(&format!(": a majority is {majority} of {}", members.len()))
         }
         Note::StreamCreated { stream } => {
-            stream_name(say.who(cast, me).text(" now has a copy of "), cast, me, stream)
+            stream_name(out.who(names, me).text(" now has a copy of "), names, me, stream)
         }
         Note::StreamRestored { stream, messages } => {
-            let say = say.who(cast, me).text(" restores its copy of ");
+            let out = out.who(names, me).text(" restores its copy of ");
             let what = count(*messages, "message");
-            stream_name(say, cast, me, stream).text(&format!(" from the backup: {what}"))
+            stream_name(out, names, me, stream).text(&format!(" from the backup: {what}"))
         }
         Note::StreamUpdated { stream } => stream_name(
-            say.who(cast, me).text(" applies the new configuration of "),
-            cast,
+            out.who(names, me).text(" applies the new configuration of "),
+            names,
             me,
             stream,
         ),
         Note::StreamDeleted { stream } => {
-            say.who(cast, me).text(" deletes its copy of ").code(stream)
+            out.who(names, me).text(" deletes its copy of ").code(stream)
         }
         Note::CopyRemoved { stream } => {
-            let say = say.who(cast, me).text(" removes its copy of ");
-            stream_name(say, cast, me, stream).text(", which is on other servers now")
+            let out = out.who(names, me).text(" removes its copy of ");
+            stream_name(out, names, me, stream).text(", which is on other servers now")
         }
         Note::Stored { stream, seq, subject } => {
-            let say = say.class(Class::Publish).who(cast, me).text(" stores ").code(subject);
-            let say = stream_name(say.text(&format!(" as sequence {seq} of ")), cast, me, stream);
-            bucket::stored(say, cast, me, stream, *seq, subject)
+            let out = out.class(Class::Publish).who(names, me).text(" stores ").code(subject);
+            let out = stream_name(out.text(&format!(" as sequence {seq} of ")), names, me, stream);
+            bucket::stored(out, names, me, stream, *seq, subject)
         }
         Note::Duplicate { stream, seq } => {
-            let say = say.class(Class::Ack).who(cast, me).text(" recognises the message ID: ");
-            stream_name(say, cast, me, stream).text(&format!(
+            let out = out.class(Class::Ack).who(names, me).text(" recognises the message ID: ");
+            stream_name(out, names, me, stream).text(&format!(
                 " already has the message as sequence {seq}, so it is not stored again"
             ))
         }
         Note::MessagesDropped { stream, seq, count: n, replicated } => {
-            let say = say.fault().who(cast, me).text(&format!(
+            let out = out.fault().who(names, me).text(&format!(
                 " cannot read sequence {seq} on its disk. It drops that message and all later ones of "
             ));
             let dropped = count(*n, "message");
-            stream_name(say, cast, me, stream).text(&match (replicated, n) {
+            stream_name(out, names, me, stream).text(&match (replicated, n) {
                 (true, _) => format!(": {dropped}, which the other servers still have"),
                 (false, 1) => format!(": {dropped} is lost"),
                 (false, _) => format!(": {dropped} are lost"),
             })
         }
         Note::EntriesDropped { stream, index, count: n } => {
-            let say = say.fault().who(cast, me).text(&format!(
+            let out = out.fault().who(names, me).text(&format!(
                 " cannot read entry {index} of its log. It drops {} of ",
                 count(*n, "entry")
             ));
-            stream_name(say, cast, me, stream).text(", which the leader sends again")
+            stream_name(out, names, me, stream).text(", which the leader sends again")
         }
         Note::Staged { stream, batch, number } => {
-            let say = say.class(Class::Publish).who(cast, me).text(" holds message ");
-            let say = say.text(&format!("{number} of batch ")).code(batch).text(" for ");
-            stream_name(say, cast, me, stream).text(" until the batch is complete")
+            let out = out.class(Class::Publish).who(names, me).text(" holds message ");
+            let out = out.text(&format!("{number} of batch ")).code(batch).text(" for ");
+            stream_name(out, names, me, stream).text(" until the batch is complete")
         }
         Note::BatchAbandoned { stream, batch, reason } => {
-            let say = say.fault().who(cast, me).text(" gives up batch ").code(batch).text(" of ");
-            stream_name(say, cast, me, stream).text(match *reason {
+            let out = out.fault().who(names, me).text(" gives up batch ").code(batch).text(" of ");
+            stream_name(out, names, me, stream).text(match *reason {
                 "timeout" => ": its next message did not come within 10 seconds. None are stored",
                 "large" => ": it has too many messages. None are stored",
                 "unsupported" => ": a message has a condition that batches lack. None are stored",
@@ -161,30 +161,30 @@ pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Capt
             })
         }
         Note::Unwanted { stream, seq } => {
-            let say = stream_name(say.class(Class::Ack), cast, me, stream);
-            say.text(&format!(
+            let out = stream_name(out.class(Class::Ack), names, me, stream);
+            out.text(&format!(
                 " has no consumer for the message, so it does not store it. Sequence {seq} stays empty"
             ))
         }
         Note::Consumer { stream, consumer, what } => {
-            super::consumer::note(super::consumer::About { cast, me, stream, consumer }, say, what)
+            super::consumer::note(super::consumer::About { names, me, stream, consumer }, out, what)
         }
         Note::Sourcing { stream, origin, kind, what } => {
             let kind = *kind;
-            super::sourcing::note(super::sourcing::About { cast, me, stream, origin, kind }, say, what)
+            super::sourcing::note(super::sourcing::About { names, me, stream, origin, kind }, out, what)
         }
         Note::Rejected { stream, err_code, description } => {
-            let say = match bucket::lost(cast, say, event) {
-                Ok(say) => say.text(". "),
-                Err(say) => say,
+            let out = match bucket::lost(names, out, event) {
+                Ok(out) => out.text(". "),
+                Err(out) => out,
             };
-            let say = stream_name(say.fault(), cast, me, stream).text(" rejects the message: ");
-            say.code(description).text(&format!(" (error {err_code})"))
+            let out = stream_name(out.fault(), names, me, stream).text(" rejects the message: ");
+            out.code(description).text(&format!(" (error {err_code})"))
         }
         Note::Removed { stream, count: n, reason, .. } => {
-            let say = say.who(cast, me).text(&format!(" removes {} from ", count(*n, "message")));
+            let out = out.who(names, me).text(&format!(" removes {} from ", count(*n, "message")));
             let (are, them) = if *n == 1 { ("it is", "it") } else { ("they are", "them") };
-            stream_name(say, cast, me, stream).text(&match reason {
+            stream_name(out, names, me, stream).text(&match reason {
                 Removal::Limit => ": a limit is reached".to_owned(),
                 Removal::Age => format!(": {are} too old"),
                 Removal::Deleted => format!(": a client deleted {them}"),
@@ -193,42 +193,42 @@ pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Capt
                 Removal::Consumed => format!(": {are} no longer needed by any consumer"),
             })
         }
-        Note::NoResponders { subject } => say
+        Note::NoResponders { subject } => out
             .class(Class::ControlReply)
-            .who(cast, me)
+            .who(names, me)
             .text(" has no subscriber for ")
             .subject(subject)
             .text(" and reports “no responders” at once"),
         Note::Traced { subject, .. } => {
-            let say = say.class(Class::Publish).text("From ").who(cast, me);
-            let say = say.text(", the trace of ").message(&super::api_name(subject));
-            match Part::of(cast, event).filter(|part| !part.is_nowhere()) {
-                Some(part) => part.goes_to(cast, say.text(" leads to ")),
-                None => say.text(" leads nowhere: no subscriber or stream wants it"),
+            let out = out.class(Class::Publish).text("From ").who(names, me);
+            let out = out.text(", the trace of ").message(&super::api_name(subject));
+            match Part::of(names, event).filter(|part| !part.is_nowhere()) {
+                Some(part) => part.goes_to(names, out.text(" leads to ")),
+                None => out.text(" leads nowhere: no subscriber or stream wants it"),
             }
         }
-        Note::Withheld { subject, peer, pattern } => say
+        Note::Withheld { subject, peer, pattern } => out
             .class(Class::Deliver)
-            .who(cast, me)
+            .who(names, me)
             .text(" does not send ")
             .code(subject)
             .text(" to ")
-            .who(cast, *peer)
+            .who(names, *peer)
             .text(": their leaf link is configured not to carry ")
             .code(pattern),
-        Note::LoopFound { peer } => say
+        Note::LoopFound { peer } => out
             .class(Class::Protocol)
             .fault()
-            .who(cast, me)
+            .who(names, me)
             .text(" gets its own loop mark back from ")
-            .who(cast, *peer)
+            .who(names, *peer)
             .text(": the leaf links form a loop, so it closes this one"),
         Note::ApiHandled { subject, err_code } => {
             let name = super::api_name(subject);
-            let say = say.class(Class::Control).who(cast, me);
+            let out = out.class(Class::Control).who(names, me);
             match err_code {
-                None => say.text(" carries out ").code(&name),
-                Some(code) => say.text(" rejects ").code(&name).text(&format!(" (error {code})")),
+                None => out.text(" carries out ").code(&name),
+                Some(code) => out.text(" rejects ").code(&name).text(&format!(" (error {code})")),
             }
         }
     }
@@ -237,9 +237,9 @@ pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Capt
 
 /// Returns whether the last leader of a group gave up its leadership before an event, and did not just fall
 /// silent.
-pub(super) fn has_resigned(cast: Cast<'_>, event: &Event, group: &str) -> bool {
+pub(super) fn has_resigned(names: Names<'_>, event: &Event, group: &str) -> bool {
     use server::Note::{Elected, LostLeadership};
-    let mut last = before(cast, event.id).filter_map(|event| match &event.kind {
+    let mut last = before(names, event.id).filter_map(|event| match &event.kind {
         EventKind::Note(Note::Server(LostLeadership { group: of, .. })) if **of == *group => {
             Some(true)
         }
@@ -251,34 +251,40 @@ pub(super) fn has_resigned(cast: Cast<'_>, event: &Event, group: &str) -> bool {
 
 /// Adds "n1 has a quorum: entry 7 of the log of ORDERS is committed, and orders.new is stored as sequence
 /// 6".
-fn committed(step: Step<'_>, say: Say, me: ProcId, group: &str, index: u64) -> Say {
-    let cast = step.cast;
-    let say = say.class(Class::ReplicateAck).who(cast, me);
-    let say = say.text(&format!(" has a quorum: entry {index} of the log of "));
-    let say = say.group(cast, group, me);
+fn committed(
+    step: Step<'_>,
+    out: CaptionBuilder,
+    me: ProcId,
+    group: &str,
+    index: u64,
+) -> CaptionBuilder {
+    let names = step.names;
+    let out = out.class(Class::ReplicateAck).who(names, me);
+    let out = out.text(&format!(" has a quorum: entry {index} of the log of "));
+    let out = out.group(names, group, me);
     let stored = step.server_note(|note| match note {
         server::Note::Stored { stream, seq, subject } => Some((stream, *seq, subject)),
         _ => None,
     });
-    match (stored, cast.group(group, me)) {
+    match (stored, names.group(group, me)) {
         (Some((stream, seq, subject)), GroupOf::Stream { .. }) => {
-            let say = say.text(" is committed, and ").code(subject);
-            let say = say.text(&format!(" is stored as sequence {seq}"));
-            bucket::stored(say, cast, me, stream, seq, subject)
+            let out = out.text(" is committed, and ").code(subject);
+            let out = out.text(&format!(" is stored as sequence {seq}"));
+            bucket::stored(out, names, me, stream, seq, subject)
         }
-        _ => say.text(" is committed"),
+        _ => out.text(" is committed"),
     }
 }
 
 pub(super) fn stream_name(
-    say: Say,
-    cast: Cast<'_>,
+    out: CaptionBuilder,
+    names: Names<'_>,
     member: ProcId,
     stream: &std::sync::Arc<str>,
-) -> Say {
-    match cast.world().cluster_of(member) {
-        Some(cluster) => say.stream(cluster, stream),
-        None => say.code(stream),
+) -> CaptionBuilder {
+    match names.world().cluster_of(member) {
+        Some(cluster) => out.stream(cluster, stream),
+        None => out.code(stream),
     }
 }
 
@@ -292,7 +298,7 @@ enum Told {
 fn arrived(step: Step<'_>) -> Option<Told> {
     step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        let (_, _, frame) = step.cast.sent(*sent)?;
+        let (_, _, frame) = step.names.sent(*sent)?;
         match frame {
             Frame::Client(crate::nats::protocol::ClientOp::Pub(message))
             | Frame::Route(RouteOp::Message { message, .. })

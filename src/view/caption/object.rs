@@ -4,46 +4,46 @@ use crate::client::Upload;
 use crate::client::object::{Content, ObjectError, ObjectResult, Op, OpKind};
 use crate::view::base::format::{count, size};
 use crate::view::base::traffic_class::Class;
-use crate::view::model::caption_builder::Say;
+use crate::view::model::caption_builder::CaptionBuilder;
 
 /// Adds the description of a call, to follow the client's name: " puts logo.png into store assets".
-pub(super) fn describe(say: Say, op: &Op) -> Say {
-    let store = |say: Say| say.code(&op.bucket);
-    let object = |say: Say| store(say.code(&op.name).text(" of object store "));
+pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
+    let store = |out: CaptionBuilder| out.code(&op.bucket);
+    let object = |out: CaptionBuilder| store(out.code(&op.name).text(" of object store "));
     match op.act {
-        OpKind::Add => store(say.text(" creates object store ")),
-        OpKind::Remove => store(say.text(" deletes object store ")),
-        OpKind::Status => store(say.text(" looks at object store ")),
-        OpKind::Seal => store(say.text(" seals object store ")).text(": it can no longer change"),
+        OpKind::Add => store(out.text(" creates object store ")),
+        OpKind::Remove => store(out.text(" deletes object store ")),
+        OpKind::Status => store(out.text(" looks at object store ")),
+        OpKind::Seal => store(out.text(" seals object store ")).text(": it can no longer change"),
         OpKind::Put => {
             let whole = op.content.as_ref().map_or(0, Content::size);
-            store(say.text(" puts ").code(&op.name).text(" into object store "))
+            store(out.text(" puts ").code(&op.name).text(" into object store "))
                 .text(&format!(": {}", size(whole)))
         }
-        OpKind::Get => object(say.text(" gets ")),
-        OpKind::Info => object(say.text(" reads the meta message of ")),
-        OpKind::List => store(say.text(" lists object store ")),
-        OpKind::Watch => store(say.text(" watches object store ")),
-        OpKind::Delete => object(say.text(" deletes ")),
+        OpKind::Get => object(out.text(" gets ")),
+        OpKind::Info => object(out.text(" reads the meta message of ")),
+        OpKind::List => store(out.text(" lists object store ")),
+        OpKind::Watch => store(out.text(" watches object store ")),
+        OpKind::Delete => object(out.text(" deletes ")),
         OpKind::Update if op.new_name() != op.name => {
-            object(say.text(" renames ")).text(" to ").code(op.new_name())
+            object(out.text(" renames ")).text(" to ").code(op.new_name())
         }
-        OpKind::Update => object(say.text(" changes the description of ")),
+        OpKind::Update => object(out.text(" changes the description of ")),
         OpKind::Link => {
-            let say = object(say.text(" creates link ")).text(" to ");
+            let out = object(out.text(" creates link ")).text(" to ");
             match &op.link {
-                Some(link) if link.name.is_empty() => say.text("all of store ").code(&link.bucket),
-                Some(link) => say.code(&link.name).text(" in ").code(&link.bucket),
-                None => say.text("nothing"),
+                Some(link) if link.name.is_empty() => out.text("all of store ").code(&link.bucket),
+                Some(link) => out.code(&link.name).text(" in ").code(&link.bucket),
+                None => out.text("nothing"),
             }
         }
     }
 }
 
 /// Adds the description of an upload, to follow the client's name.
-pub(super) fn describe_upload(say: Say, upload: &Upload) -> Say {
-    let say = say.text(&format!(" publishes {} in chunks on ", size(upload.content.size())));
-    say.code(&upload.subject).text(if upload.at_once {
+pub(super) fn describe_upload(out: CaptionBuilder, upload: &Upload) -> CaptionBuilder {
+    let out = out.text(&format!(" publishes {} in chunks on ", size(upload.content.size())));
+    out.code(&upload.subject).text(if upload.at_once {
         ", all at once, then the meta message"
     } else {
         ", each after the ack for the one before"
@@ -51,23 +51,26 @@ pub(super) fn describe_upload(say: Say, upload: &Upload) -> Say {
 }
 
 /// Adds the result of a call, to follow the client's name.
-pub(super) fn ended(say: Say, result: &Result<ObjectResult, ObjectError>) -> Say {
+pub(super) fn ended(
+    out: CaptionBuilder,
+    result: &Result<ObjectResult, ObjectError>,
+) -> CaptionBuilder {
     match result {
-        Ok(ObjectResult::Downloaded(got)) if !got.chunks.is_empty() => say
+        Ok(ObjectResult::Downloaded(got)) if !got.chunks.is_empty() => out
             .class(Class::ControlReply)
             .text(&format!(
                 " gets {}, and the digest matches: ",
                 whole(got.info.size, got.info.chunks)
             ))
             .code(got.info.digest.as_deref().unwrap_or_default()),
-        Ok(done) => say.class(Class::ControlReply).text(" gets the answer: ").text(&text(done)),
-        Err(ObjectError::DigestMismatch { expected, found }) => say
+        Ok(done) => out.class(Class::ControlReply).text(" gets the answer: ").text(&text(done)),
+        Err(ObjectError::DigestMismatch { expected, found }) => out
             .fault()
             .text(" gets the wrong bytes: the digest should be ")
             .code(expected)
             .text(", but is ")
             .code(found),
-        Err(why) => say.fault().text(" gets an error: ").code(&why.to_string()),
+        Err(why) => out.fault().text(" gets an error: ").code(&why.to_string()),
     }
 }
 

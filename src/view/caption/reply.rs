@@ -7,7 +7,7 @@ use crate::nats::protocol::ServerOp;
 use crate::nats::{Message, json};
 use crate::server::Frame;
 use crate::view::base::traffic_class::{Class, TRACE, is_error};
-use crate::view::model::caption_builder::Say;
+use crate::view::model::caption_builder::CaptionBuilder;
 
 /// The kind of a message to a reply inbox.
 pub(super) enum Reply {
@@ -47,10 +47,10 @@ pub(super) fn kind_of_reply(message: &Message) -> Reply {
 }
 
 /// Adds the text of an error.
-pub(super) fn error_text(say: Say, message: &Message) -> Say {
+pub(super) fn error_text(out: CaptionBuilder, message: &Message) -> CaptionBuilder {
     match ApiError::in_answer(&message.payload).filter(|error| !error.description.is_empty()) {
-        Some(error) => say.text(": ").code(&error.description),
-        None => say,
+        Some(error) => out.text(": ").code(&error.description),
+        None => out,
     }
 }
 
@@ -60,23 +60,23 @@ pub(super) const fn has(ack: &PubAck) -> &'static str {
 }
 
 /// Adds the description of a reply, to follow the name of the client that receives it.
-pub(super) fn reply(say: Say, message: &Message) -> Say {
+pub(super) fn reply(out: CaptionBuilder, message: &Message) -> CaptionBuilder {
     match kind_of_reply(message) {
-        Reply::Stored(ack) => say.text(" gets the ack: ").code(&ack.stream).text(&format!(
+        Reply::Stored(ack) => out.text(" gets the ack: ").code(&ack.stream).text(&format!(
             " {} it as sequence {}",
             has(&ack),
             ack.seq
         )),
         Reply::Refused => {
-            error_text(say.text(" gets an error: the stream rejected its message"), message)
+            error_text(out.text(" gets an error: the stream rejected its message"), message)
         }
-        Reply::NoResponders => say.text(" gets “no responders” at once: no subscriber, no stream"),
-        Reply::Api => say.text(" gets the answer from the JetStream API"),
+        Reply::NoResponders => out.text(" gets “no responders” at once: no subscriber, no stream"),
+        Reply::Api => out.text(" gets the answer from the JetStream API"),
         Reply::ApiError => {
-            error_text(say.text(" gets an error from the JetStream API"), message).fault()
+            error_text(out.text(" gets an error from the JetStream API"), message).fault()
         }
-        Reply::Status(status) => say.text(" gets a status, not a message: ").code(&status),
-        Reply::Trace => say.text(" gets a server's report of the traced message"),
-        Reply::No => say.text(" receives ").message(&message.subject),
+        Reply::Status(status) => out.text(" gets a status, not a message: ").code(&status),
+        Reply::Trace => out.text(" gets a server's report of the traced message"),
+        Reply::No => out.text(" receives ").message(&message.subject),
     }
 }

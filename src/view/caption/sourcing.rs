@@ -5,14 +5,14 @@ use std::sync::Arc;
 use crate::jetstream::sourcing::Kind;
 use crate::kernel::ProcId;
 use crate::server::SourcingNote;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
-use crate::view::model::caption_builder::Say;
+use crate::view::model::caption_builder::CaptionBuilder;
 
 /// The subject of a sentence: a mirror or a stream with sources, the server it is on, and the origin.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct About<'a> {
-    pub cast: Cast<'a>,
+    pub names: Names<'a>,
     pub me: ProcId,
     pub stream: &'a Arc<str>,
     pub origin: &'a str,
@@ -21,22 +21,22 @@ pub(super) struct About<'a> {
 
 impl About<'_> {
     /// Adds the subject: "n1, for mirror EU_ORDERS, " or "n1, for analytics, ".
-    fn subject(self, say: Say) -> Say {
+    fn subject(self, out: CaptionBuilder) -> CaptionBuilder {
         let kind = if self.kind == Kind::Mirror { ", for mirror " } else { ", for " };
-        let say = say.who(self.cast, self.me).text(kind);
-        super::note::stream_name(say, self.cast, self.me, self.stream).text(", ")
+        let out = out.who(self.names, self.me).text(kind);
+        super::note::stream_name(out, self.names, self.me, self.stream).text(", ")
     }
 }
 
-pub(super) fn note(about: About<'_>, say: Say, what: &SourcingNote) -> Say {
+pub(super) fn note(about: About<'_>, out: CaptionBuilder, what: &SourcingNote) -> CaptionBuilder {
     match what {
         SourcingNote::Asked => about
-            .subject(say)
+            .subject(out)
             .text("asks ")
             .code(about.origin)
             .text(" for a consumer, to copy its messages"),
         SourcingNote::Following { consumer, after } => about
-            .subject(say)
+            .subject(out)
             .text("has consumer ")
             .code(consumer)
             .text(" on ")
@@ -46,46 +46,46 @@ pub(super) fn note(about: About<'_>, say: Say, what: &SourcingNote) -> Say {
                 after => format!(", which starts after sequence {after}"),
             }),
         SourcingNote::Refused { err_code, description } => about
-            .subject(say.fault())
+            .subject(out.fault())
             .text("gets no consumer on ")
             .code(about.origin)
             .text(": ")
             .code(description)
             .text(&format!(" (error {err_code}). It will ask again")),
         SourcingNote::NoAnswer => about
-            .subject(say.fault())
+            .subject(out.fault())
             .text("gets no answer from ")
             .code(about.origin)
             .text(" for 30 s. It will ask again"),
         SourcingNote::Stalled => about
-            .subject(say.fault())
+            .subject(out.fault())
             .text("has heard nothing from ")
             .code(about.origin)
             .text(" for more than 10 s, so it asks for a new consumer"),
         SourcingNote::Lost => about
-            .subject(say.fault())
+            .subject(out.fault())
             .text("misses messages of ")
             .code(about.origin)
             .text(", so it asks for a new consumer"),
         SourcingNote::Taken { seq } => {
-            let say = about.subject(say.class(Class::Deliver)).text("copies ");
-            let say = say.text(&format!("sequence {seq} of ")).code(about.origin);
-            say.text(match about.kind {
+            let out = about.subject(out.class(Class::Deliver)).text("copies ");
+            let out = out.text(&format!("sequence {seq} of ")).code(about.origin);
+            out.text(match about.kind {
                 Kind::Mirror => ", which keeps its sequence and timestamp",
                 Kind::Source => ", which gets a new sequence here",
             })
         }
         SourcingNote::Duplicate { seq } => about
-            .subject(say)
+            .subject(out)
             .text(&format!("skips sequence {seq} of "))
             .code(about.origin)
             .text(": a message with the same Nats-Msg-Id is already stored"),
         SourcingNote::NotTaken { seq, description } => about
-            .subject(say.fault())
+            .subject(out.fault())
             .text(&format!("cannot store sequence {seq} of "))
             .code(about.origin)
             .text(": ")
             .code(description),
-        SourcingNote::Ended => about.subject(say).text("no longer copies from ").code(about.origin),
+        SourcingNote::Ended => about.subject(out).text("no longer copies from ").code(about.origin),
     }
 }

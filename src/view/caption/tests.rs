@@ -11,9 +11,9 @@ use crate::kernel::ProcId;
 use crate::nats::protocol::ServerOp;
 use crate::nats::{Headers, Message};
 use crate::server::{Frame, META, RaftFrame, RouteOp};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::events::kinds::went_wrong;
-use crate::view::model::caption_builder::Say;
+use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::World;
 use crate::world::scenes::two_regions;
 
@@ -35,7 +35,8 @@ fn status(code: u16, text: &str) -> Message {
 fn raft(message: Raft<crate::server::GroupEntry, crate::server::GroupState>) -> (String, String) {
     let world = World::new(two_regions()).unwrap();
     let raft = RaftFrame { group: META.into(), message };
-    let sent = raft_message(Cast::new(&world), Say::default().text("n3"), &raft, ProcId(0));
+    let sent =
+        raft_message(Names::new(&world), CaptionBuilder::default().text("n3"), &raft, ProcId(0));
     let frame = Frame::Route(RouteOp::Raft(raft.into()));
     (sent.done().text(), format!("{}{}", what(&frame), contents(&frame)))
 }
@@ -62,8 +63,9 @@ fn an_answer_is_named_by_what_it_says() {
     let world = World::new(two_regions()).unwrap();
     let says = |message: &Message| {
         let op = ServerOp::Msg { sid: "1".into(), message: message.clone() };
-        let sent = server_op(Cast::new(&world), Say::default(), &op, ProcId(0)).done().text();
-        (sent, reply(Say::default(), message).done().text(), what(&Frame::Server(op)))
+        let sent =
+            server_op(Names::new(&world), CaptionBuilder::default(), &op, ProcId(0)).done().text();
+        (sent, reply(CaptionBuilder::default(), message).done().text(), what(&Frame::Server(op)))
     };
     let cases = [
         (answer(ACK), "has the message as", "ORDERS has it as sequence 3", "the ack"),
@@ -87,7 +89,7 @@ fn an_answer_is_named_by_what_it_says() {
 
 #[test]
 fn the_result_of_a_call_is_told_as_it_is() {
-    let said = |outcome: &Outcome| ended(Say::default(), outcome).done().text();
+    let said = |outcome: &Outcome| ended(CaptionBuilder::default(), outcome).done().text();
     let acked = |acks: &[&'static str]| {
         said(&Outcome::Acked { acks: acks.iter().map(|ack| answer(ack)).collect(), retries: 0 })
     };

@@ -4,10 +4,10 @@ use crate::jetstream::raft;
 use crate::kernel::{DropReason, EventId, EventKind, ProcId, ProcState};
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{Account, Frame, LeafOp, RouteOp};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::model::Caption;
-use crate::view::model::caption_builder::Say;
+use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::Event;
 
 use super::Step;
@@ -17,91 +17,91 @@ use super::reply::{Reply, kind_of_reply, reply};
 use super::work::Answered;
 
 /// Returns the caption for a sent frame: "checkout sends …".
-pub(super) fn sent(cast: Cast<'_>, event: &Event) -> Caption {
+pub(super) fn sent(names: Names<'_>, event: &Event) -> Caption {
     let EventKind::Sent { to, frame, .. } = &event.kind else { return Caption::default() };
-    let class = Class::of(cast.trace(), event).unwrap_or(Class::Protocol);
+    let class = Class::of(names.trace(), event).unwrap_or(Class::Protocol);
     let (from, to) = (event.place, *to);
-    let say = Say::about(event.id).class(class).who(cast, from);
+    let out = CaptionBuilder::about(event.id).class(class).who(names, from);
     match frame {
-        Frame::Client(op) => client_op(cast, say, op, to),
-        Frame::Server(op) => server_op(cast, say, op, to),
-        Frame::Route(RouteOp::Raft(raft)) => raft_message(cast, say, raft, to),
-        Frame::Route(op) => route_op(cast, say, op, to),
-        Frame::Leaf(op) => leaf_op(cast, say, op, to),
+        Frame::Client(op) => client_op(names, out, op, to),
+        Frame::Server(op) => server_op(names, out, op, to),
+        Frame::Route(RouteOp::Raft(raft)) => raft_message(names, out, raft, to),
+        Frame::Route(op) => route_op(names, out, op, to),
+        Frame::Leaf(op) => leaf_op(names, out, op, to),
     }
     .done()
 }
 
 /// Returns the caption for an arrival by itself: "n2 gets orders.new from n1".
-pub(super) fn arrives(cast: Cast<'_>, event: &Event, sent: EventId) -> Caption {
-    let say = Say::about(event.id);
-    let Some((sending, _, frame)) = cast.sent(sent) else {
-        return say.who(cast, event.place).text(" gets something").done();
+pub(super) fn arrives(names: Names<'_>, event: &Event, sent: EventId) -> Caption {
+    let out = CaptionBuilder::about(event.id);
+    let Some((sending, _, frame)) = names.sent(sent) else {
+        return out.who(names, event.place).text(" gets something").done();
     };
-    let class = Class::of(cast.trace(), sending).unwrap_or(Class::Protocol);
+    let class = Class::of(names.trace(), sending).unwrap_or(Class::Protocol);
     let from = sending.place;
-    let say = say.class(class);
+    let out = out.class(class);
     if let Frame::Server(ServerOp::Msg { message, .. }) = frame {
-        return reply(say.who(cast, event.place), message).done();
+        return reply(out.who(names, event.place), message).done();
     }
-    let say = say.who(cast, event.place).text(" gets ");
-    let say = match subject(frame) {
-        Some(subject) => say.message(&subject),
-        None => say.text(&what(frame)),
+    let out = out.who(names, event.place).text(" gets ");
+    let out = match subject(frame) {
+        Some(subject) => out.message(&subject),
+        None => out.text(&what(frame)),
     };
-    say.text(" from ").who(cast, from).text(contents(frame)).done()
+    out.text(" from ").who(names, from).text(contents(frame)).done()
 }
 
 /// Returns the caption for an arrival and the receiver's next action: "n2 routes it to n1, the leader of
 /// ORDERS".
 pub(super) fn arrived(step: Step<'_>, event: &Event, sent: EventId) -> Caption {
-    let cast = step.cast;
+    let names = step.names;
     let next = step.events().find(|next| {
         matches!(&next.kind, EventKind::Sent { frame, .. }
             if !matches!(frame, Frame::Client(ClientOp::Pong) | Frame::Server(ServerOp::Pong))
-                && Class::of(cast.trace(), next).is_some_and(|c| c != Class::Heartbeat))
+                && Class::of(names.trace(), next).is_some_and(|c| c != Class::Heartbeat))
     });
     match next {
         // The caption is about the frame that is sent next: the arrival itself is visible.
-        Some(next) => Caption { event: Some(event.id), ..self::sent(cast, next) },
-        None => arrives(cast, event, sent),
+        Some(next) => Caption { event: Some(event.id), ..self::sent(names, next) },
+        None => arrives(names, event, sent),
     }
 }
 
 /// Returns the caption for a lost frame: "n2 never gets orders.new from n1: …".
-pub(super) fn lost(cast: Cast<'_>, event: &Event, sent: EventId, reason: DropReason) -> Caption {
-    let say = Say::about(event.id).fault();
-    let Some((sending, _, frame)) = cast.sent(sent) else {
-        return say.text("A message is lost").done();
+pub(super) fn lost(names: Names<'_>, event: &Event, sent: EventId, reason: DropReason) -> Caption {
+    let out = CaptionBuilder::about(event.id).fault();
+    let Some((sending, _, frame)) = names.sent(sent) else {
+        return out.text("A message is lost").done();
     };
-    let say = say.who(cast, event.place).text(" never gets ");
-    let say = match subject(frame) {
-        Some(subject) => say.message(&subject),
-        None => say.text(&what(frame)),
+    let out = out.who(names, event.place).text(" never gets ");
+    let out = match subject(frame) {
+        Some(subject) => out.message(&subject),
+        None => out.text(&what(frame)),
     };
-    say.text(" from ")
-        .who(cast, sending.place)
+    out.text(" from ")
+        .who(names, sending.place)
         .text(match reason {
             DropReason::LinkCut => ": the link is cut",
             DropReason::Trap => ": it was chosen to get lost",
-            DropReason::PeerGone if is_down(cast, event.place) => ": it is down",
+            DropReason::PeerGone if is_down(names, event.place) => ": it is down",
             DropReason::PeerGone => ": it has closed the connection",
         })
         .done()
 }
 
 /// Returns the caption for a retransmission: "A packet is lost and sent again …".
-pub(super) fn again(cast: Cast<'_>, event: &Event, times: u32) -> Caption {
+pub(super) fn again(names: Names<'_>, event: &Event, times: u32) -> Caption {
     let times = if times == 1 { String::new() } else { format!(" {times} times") };
-    Say::about(event.id)
+    CaptionBuilder::about(event.id)
         .text("A packet from ")
-        .who(cast, event.place)
+        .who(names, event.place)
         .text(&format!(" is lost{times}. TCP sends it again, so it arrives late"))
         .done()
 }
 
-fn is_down(cast: Cast<'_>, process: ProcId) -> bool {
-    let slots = cast.world().sim().slots();
+fn is_down(names: Names<'_>, process: ProcId) -> bool {
+    let slots = names.world().sim().slots();
     slots.get(process.0 as usize).is_some_and(|slot| slot.state == ProcState::Down)
 }
 

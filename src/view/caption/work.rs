@@ -7,8 +7,8 @@ use crate::kernel::ProcId;
 use crate::nats::{Message, json};
 use crate::view::base::entity::Entity;
 use crate::view::base::format::count;
-use crate::view::base::names::Cast;
-use crate::view::model::caption_builder::Say;
+use crate::view::base::names::Names;
+use crate::view::model::caption_builder::CaptionBuilder;
 
 /// A pull request.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,16 +37,21 @@ impl Pull {
     }
 
     /// Adds " asks n2 for 3 messages of consumer work".
-    pub(super) fn asks(&self, cast: Cast<'_>, say: Say, to: ProcId) -> Say {
-        let say = say.text(" asks ").who(cast, to).text(" for ");
-        consumer(cast, say.text(&count(self.batch, "message")), to, &self.stream, &self.consumer)
+    pub(super) fn asks(&self, names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
+        let out = out.text(" asks ").who(names, to).text(" for ");
+        consumer(names, out.text(&count(self.batch, "message")), to, &self.stream, &self.consumer)
     }
 
     /// Adds " passes the request for 3 messages of consumer work to n1, its leader".
-    pub(super) fn passed_on(&self, cast: Cast<'_>, say: Say, to: ProcId) -> Say {
-        let say = say.text(" passes the request for ").text(&count(self.batch, "message"));
-        let say = consumer(cast, say, to, &self.stream, &self.consumer);
-        leads_it(cast, say.text(" to ").who(cast, to), to, &self.stream, &self.consumer)
+    pub(super) fn passed_on(
+        &self,
+        names: Names<'_>,
+        out: CaptionBuilder,
+        to: ProcId,
+    ) -> CaptionBuilder {
+        let out = out.text(" passes the request for ").text(&count(self.batch, "message"));
+        let out = consumer(names, out, to, &self.stream, &self.consumer);
+        leads_it(names, out.text(" to ").who(names, to), to, &self.stream, &self.consumer)
     }
 }
 
@@ -103,37 +108,54 @@ impl Answered {
     }
 
     /// Adds " sends n2 the ack for sequence 3 of consumer work".
-    pub(super) fn says(&self, cast: Cast<'_>, say: Say, to: ProcId) -> Say {
-        let say = say.text(" sends ").who(cast, to).text(" ").text(&self.words());
-        consumer(cast, say, to, &self.delivery.stream, &self.delivery.consumer)
+    pub(super) fn says(&self, names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
+        let out = out.text(" sends ").who(names, to).text(" ").text(&self.words());
+        consumer(names, out, to, &self.delivery.stream, &self.delivery.consumer)
     }
 
     /// Adds " passes the ack for sequence 3 of consumer work to n1, its leader".
-    pub(super) fn passed_on(&self, cast: Cast<'_>, say: Say, to: ProcId) -> Say {
+    pub(super) fn passed_on(
+        &self,
+        names: Names<'_>,
+        out: CaptionBuilder,
+        to: ProcId,
+    ) -> CaptionBuilder {
         let Delivery { stream, consumer: name, .. } = &self.delivery;
-        let say = say.text(" passes ").text(&self.words());
-        let say = consumer(cast, say, to, stream, name).text(" to ").who(cast, to);
-        leads_it(cast, say, to, stream, name)
+        let out = out.text(" passes ").text(&self.words());
+        let out = consumer(names, out, to, stream, name).text(" to ").who(names, to);
+        leads_it(names, out, to, stream, name)
     }
 }
 
 /// Adds " of consumer work".
-fn consumer(cast: Cast<'_>, say: Say, at: ProcId, stream: &Arc<str>, name: &Arc<str>) -> Say {
-    let say = say.text(" of consumer ");
-    match cast.world().cluster_of(at) {
+fn consumer(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    at: ProcId,
+    stream: &Arc<str>,
+    name: &Arc<str>,
+) -> CaptionBuilder {
+    let out = out.text(" of consumer ");
+    match names.world().cluster_of(at) {
         Some(cluster) => {
             let (stream, entity) = (Arc::clone(stream), Arc::clone(name));
-            say.entity(Entity::Consumer { cluster, stream, name: entity }, name)
+            out.entity(Entity::Consumer { cluster, stream, name: entity }, name)
         }
-        None => say.code(name),
+        None => out.code(name),
     }
 }
 
-fn leads_it(cast: Cast<'_>, say: Say, to: ProcId, stream: &str, name: &str) -> Say {
-    let world = cast.world();
+fn leads_it(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    to: ProcId,
+    stream: &str,
+    name: &str,
+) -> CaptionBuilder {
+    let world = names.world();
     let found = world.cluster_of(to).and_then(|cluster| world.consumer(cluster, stream, name));
     let leads = found.and_then(|consumer| consumer.leader()) == Some(to);
-    if leads { say.text(", its leader") } else { say }
+    if leads { out.text(", its leader") } else { out }
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ const CURSOR: f64 = 0.78;
 pub struct Axis {
     knots: Vec<(Time, f64)>,
     /// Idle stretches: left edge, width, real length.
-    pub squeezes: Vec<(f64, f64, Span)>,
+    pub idle_gaps: Vec<(f64, f64, Span)>,
     left: f64,
     right: f64,
 }
@@ -32,13 +32,13 @@ impl Axis {
     ) -> Self {
         let mut axis = Self { left: x0, right: x0 + width, ..Self::default() };
         let mut x = 0.0;
-        let mut squeezes = Vec::new();
+        let mut idle_gaps = Vec::new();
         for (n, &at) in times.iter().enumerate() {
             if let Some(&(before, _)) = axis.knots.last() {
                 let gap = at.since(before);
                 let wide = natural(gap);
                 if idle(n - 1) && gap >= STRETCH && wide > SQUEEZED {
-                    squeezes.push((x, SQUEEZED, gap));
+                    idle_gaps.push((x, SQUEEZED, gap));
                     x += SQUEEZED;
                 } else {
                     x += wide;
@@ -52,7 +52,7 @@ impl Axis {
         {
             let (gap, wide) = (cursor.since(last), natural(cursor.since(last)).min(SQUEEZED));
             if gap >= STRETCH && wide >= SQUEEZED {
-                squeezes.push((end, wide, gap));
+                idle_gaps.push((end, wide, gap));
             }
             axis.knots.push((cursor, end + wide));
         }
@@ -61,7 +61,7 @@ impl Axis {
         for (_, place) in &mut axis.knots {
             *place += x0 - shift;
         }
-        axis.squeezes = squeezes
+        axis.idle_gaps = idle_gaps
             .into_iter()
             .map(|(x, w, span)| (x + x0 - shift, w, span))
             .filter(|(x, w, _)| *x >= axis.left && x + w <= axis.right)
@@ -128,17 +128,17 @@ mod tests {
         assert!(places.windows(2).all(|pair| pair[0] < pair[1]), "{places:?}");
         assert_eq!(places[0], 100.0);
         assert_eq!(places[3] - places[2], SQUEEZED);
-        assert_eq!(axis.squeezes.len(), 1);
-        assert_eq!(axis.squeezes[0].2, Span::secs(30));
+        assert_eq!(axis.idle_gaps.len(), 1);
+        assert_eq!(axis.idle_gaps[0].2, Span::secs(30));
     }
 
     #[test]
     fn the_time_since_the_last_thing_is_a_stretch_of_its_own() {
         let times = [ms(0), ms(1), ms(251), ms(252)];
         let axis = Axis::new(&times, |n| n == 1, ms(6_252), 100.0, 600.0);
-        let spans: Vec<Span> = axis.squeezes.iter().map(|(.., span)| *span).collect();
+        let spans: Vec<Span> = axis.idle_gaps.iter().map(|(.., span)| *span).collect();
         assert_eq!(spans, [Span::millis(250), Span::secs(6)]);
-        assert!(axis.squeezes.iter().all(|(_, w, _)| *w == SQUEEZED));
+        assert!(axis.idle_gaps.iter().all(|(_, w, _)| *w == SQUEEZED));
     }
 
     #[test]

@@ -8,7 +8,7 @@ use crate::world::{ClientSpec, Role, World};
 use super::axis::Axis;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::count;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::events::step_index::Track;
 use crate::view::layout::labels::fit;
@@ -38,7 +38,7 @@ pub(crate) struct Lanes {
 
 /// A process's place: its cluster; 0 if it stands above the servers, 1 if it is one, 2 if it stands below;
 /// and the process itself.
-type Place = (usize, u8, ProcId);
+type LaneOrder = (usize, u8, ProcId);
 
 impl Lanes {
     /// Returns the left end of the lanes, right of their names.
@@ -50,15 +50,15 @@ impl Lanes {
     /// Creates a lane for every server and every app, cluster by cluster: publishers above, servers,
     /// receivers below. A folded cluster has one lane.
     pub(crate) fn new(head: &World, folds: &Folds, lanes_x: f64, h: f64) -> Self {
-        let cast = Cast::new(head);
-        let order = order(cast);
+        let names = Names::new(head);
+        let order = order(names);
         let room = h - HEAD - 14.0;
         let clusters = head.topology().clusters.len();
         let tight = clusters > 1 && room < CLOSE * order.len() as f64;
         let is_folded = |cluster: usize| {
             cluster < clusters && clusters > 1 && folds.get(&cluster).copied().unwrap_or(tight)
         };
-        let mut rows: Vec<(usize, Vec<Place>)> = Vec::new();
+        let mut rows: Vec<(usize, Vec<LaneOrder>)> = Vec::new();
         for place in order {
             match rows.last_mut() {
                 Some((cluster, row)) if *cluster == place.0 && is_folded(place.0) => {
@@ -73,18 +73,18 @@ impl Lanes {
             let y = HEAD + 12.0 + n as f64 * step;
             let folded = is_folded(cluster);
             if clusters > 1 && cluster < clusters {
-                lanes.head(cast, cluster, folded, (y, step), row.len());
+                lanes.head(names, cluster, folded, (y, step), row.len());
             }
-            lanes.lane(cast, folded.then_some(cluster), &row, lanes_x, y);
+            lanes.lane(names, folded.then_some(cluster), &row, lanes_x, y);
         }
-        lanes.say(cast);
+        lanes.out(names);
         lanes
     }
 
     /// Extends the fold control of a cluster by one of its lanes.
     fn head(
         &mut self,
-        cast: Cast<'_>,
+        names: Names<'_>,
         cluster: usize,
         folded: bool,
         (y, step): (f64, f64),
@@ -101,34 +101,41 @@ impl Lanes {
                 y: y - step / 2.0,
                 h: step,
                 holds,
-                a11y: cast.cluster(cluster).to_owned(),
+                a11y: names.cluster(cluster).to_owned(),
             }),
         }
     }
 
-    fn say(&mut self, cast: Cast<'_>) {
+    fn out(&mut self, names: Names<'_>) {
         for head in &mut self.heads {
             let lanes = count(head.holds as u64, "lane");
-            head.a11y = format!("{} of {}", lanes, cast.cluster(head.cluster));
+            head.a11y = format!("{} of {}", lanes, names.cluster(head.cluster));
         }
     }
 
-    fn lane(&mut self, cast: Cast<'_>, folded: Option<usize>, row: &[Place], lanes_x: f64, y: f64) {
+    fn lane(
+        &mut self,
+        names: Names<'_>,
+        folded: Option<usize>,
+        row: &[LaneOrder],
+        lanes_x: f64,
+        y: f64,
+    ) {
         let Some((cluster, rank, process)) = row.first().copied() else { return };
         for (.., process) in row {
             self.index.insert(*process, self.lanes.len());
         }
-        let clusters = cast.world().topology().clusters.len();
+        let clusters = names.world().topology().clusters.len();
         let x = if clusters > 1 { 12.0 + HEADS } else { 12.0 };
         let (entity, kind, name, style, tone) = match folded {
             Some(cluster) => {
-                let name = cast.cluster(cluster).to_owned();
+                let name = names.cluster(cluster).to_owned();
                 (Entity::Cluster(cluster), LaneKind::Cluster, name, TextStyle::Mono, Token::Text)
             }
             None => {
                 let kind = if rank == 1 { LaneKind::Server } else { LaneKind::App };
-                let name = cast.name(process);
-                (cast.entity(process), kind, name, TextStyle::SmallMono, Token::Muted)
+                let name = names.name(process);
+                (names.entity(process), kind, name, TextStyle::SmallMono, Token::Muted)
             }
         };
         self.lanes.push(Lane {
@@ -168,15 +175,15 @@ impl Lanes {
 }
 
 /// Returns all processes in the order of their lanes.
-fn order(cast: Cast<'_>) -> Vec<Place> {
-    let world = cast.world();
-    let mut order: Vec<Place> = Vec::new();
+fn order(names: Names<'_>) -> Vec<LaneOrder> {
+    let world = names.world();
+    let mut order: Vec<LaneOrder> = Vec::new();
     for n in 0..world.sim().slots().len() {
         let process = ProcId(u32::try_from(n).unwrap_or(u32::MAX));
         let cluster = world.cluster_of(process).unwrap_or(usize::MAX);
         let rank = match () {
-            () if cast.is_server(process) => 1,
-            () => match cast.spec(process).map(ClientSpec::acts_as) {
+            () if names.is_server(process) => 1,
+            () => match names.spec(process).map(ClientSpec::acts_as) {
                 Some(Role::Subscriber | Role::Worker) => 2,
                 _ => 0,
             },
@@ -234,7 +241,7 @@ mod tests {
     }
 
     fn diagram(player: &mut Player) -> Arc<Diagram> {
-        player.frame().diagram
+        player.view_model().diagram
     }
 
     #[test]

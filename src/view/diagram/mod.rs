@@ -13,17 +13,17 @@ use crate::server;
 use crate::world::{Event, Note, World};
 
 use super::base::format::{count, seconds};
-use super::base::names::Cast;
+use super::base::names::Names;
 use super::base::palette::Token;
 use super::base::traffic_class::Class;
 use super::caption::a11y;
 use super::events::filter::Sight;
 use super::events::related::Related;
 use super::events::step_index::{Item, Track};
-use super::layout::labels::Room;
+use super::layout::labels::LabelPlacer;
 use super::model::LayoutHints;
 use super::model::{
-    Anchor, Arrow, ArrowState, Diagram, Label, Mark, Point, Rect, Squeeze, TextStyle, Tick,
+    Anchor, Arrow, ArrowState, Diagram, IdleGap, Label, Mark, Point, Rect, TextStyle, Tick,
 };
 use axis::Axis;
 use lanes::{Folds, Lanes};
@@ -68,14 +68,14 @@ pub fn build(scene: Scene<'_>) -> Diagram {
     let mut lanes = Lanes::new(scene.head, scene.folds, lanes_x, h);
     let hot = |process| scene.pointed.process(process) || scene.selected.process(process);
     lanes.mark(hot, scene.track, &axis);
-    let room = Room::new(Rect::new(0.0, 0.0, w, h));
+    let room = LabelPlacer::new(Rect::new(0.0, 0.0, w, h));
     let mut drawing = Drawing { scene, axis: &axis, lanes: &lanes, room };
     for lane in &lanes.lanes {
         drawing.room.take(lane.name.rect());
         drawing.room.take(Rect::new(lanes_x, lane.y - 1.0, w, 2.0));
     }
     // A gap without its length looks like a short one.
-    let squeezes = drawing.squeezes();
+    let idle_gaps = drawing.idle_gaps();
     let (arrows, more_arrows) = drawing.arrows(items);
     let (marks, more_marks) = drawing.marks(items);
     let ticks = ticks(&axis, axis.x(scene.world.now()));
@@ -106,7 +106,7 @@ pub fn build(scene: Scene<'_>) -> Diagram {
         arrows,
         marks,
         ticks,
-        squeezes,
+        idle_gaps,
         truncated,
         a11y,
     }
@@ -151,14 +151,14 @@ struct Drawing<'a> {
     scene: Scene<'a>,
     axis: &'a Axis,
     lanes: &'a Lanes,
-    room: Room,
+    room: LabelPlacer,
 }
 
 impl Drawing<'_> {
     /// Returns whether an event is related to the selected thing or the one under the pointer.
     fn is_highlighted(&self, event: EventId) -> bool {
-        let cast = Cast::new(self.scene.head);
-        self.scene.selected.event(cast, event) || self.scene.pointed.event(cast, event)
+        let names = Names::new(self.scene.head);
+        self.scene.selected.event(names, event) || self.scene.pointed.event(names, event)
     }
 
     /// Returns the frames sent in the window, and the number left out.
@@ -225,7 +225,7 @@ impl Drawing<'_> {
         if !self.axis.shows(a.x) || b.x > self.scene.hints.diagram_width + 40.0 {
             return None;
         }
-        let cast = Cast::new(self.scene.head);
+        let names = Names::new(self.scene.head);
         Some(Arrow {
             sent: event.id,
             from_lane,
@@ -234,12 +234,12 @@ impl Drawing<'_> {
             arrives: until,
             a,
             b,
-            class: Class::of(cast.trace(), event)?,
+            class: Class::of(names.trace(), event)?,
             state,
             future,
             label: None,
             highlighted: self.is_highlighted(event.id),
-            a11y: a11y::event(cast, event),
+            a11y: a11y::event(names, event),
         })
     }
 
@@ -291,14 +291,14 @@ impl Drawing<'_> {
 
     /// Returns the marks on lanes in the window, and the number left out.
     fn marks(&mut self, items: &[Item]) -> (Vec<Mark>, usize) {
-        let cast = Cast::new(self.scene.head);
+        let names = Names::new(self.scene.head);
         let here = self.scene.world.sim().trace().len();
         let mut marks: Vec<Mark> = Vec::new();
         let mut left_out = 0;
         let mut copies = BTreeSet::new();
         for item in items.iter().rev() {
             let Sight::Mark(kind, _) = item.sight else { continue };
-            let Some(event) = cast.event(item.event) else { continue };
+            let Some(event) = names.event(item.event) else { continue };
             let Some((lane, y)) = self.lanes.of(event.place) else { continue };
             let x = self.axis.x(item.at);
             if !self.axis.shows(x) {
@@ -333,16 +333,16 @@ impl Drawing<'_> {
                 label,
                 future: event.id.0 >= here,
                 highlighted: self.is_highlighted(event.id),
-                a11y: a11y::event(cast, event),
+                a11y: a11y::event(names, event),
             });
         }
         marks.reverse();
         (marks, left_out)
     }
 
-    fn squeezes(&mut self) -> Vec<Squeeze> {
-        let mut squeezes = Vec::new();
-        for (x, w, span) in &self.axis.squeezes {
+    fn idle_gaps(&mut self) -> Vec<IdleGap> {
+        let mut idle_gaps = Vec::new();
+        for (x, w, span) in &self.axis.idle_gaps {
             let label = Label {
                 text: span.to_string(),
                 at: Point::new(x + w / 2.0, self.scene.hints.diagram_height - 4.0),
@@ -350,9 +350,9 @@ impl Drawing<'_> {
                 style: TextStyle::SmallMono,
                 tone: Token::Faint,
             };
-            squeezes.push(Squeeze { x: *x, w: *w, label: self.room.label(label) });
+            idle_gaps.push(IdleGap { x: *x, w: *w, label: self.room.label(label) });
         }
-        squeezes
+        idle_gaps
     }
 }
 

@@ -12,7 +12,7 @@ use crate::world::bucket::Place;
 use crate::world::{ConsumerView, Event, Note, World};
 
 use super::kinds;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::query::causes::causes;
 
@@ -33,44 +33,44 @@ enum Rank {
 /// Returns whether the events from `first` to before `end` are a milestone. They are the last ones of this
 /// world. In a talk (`scripted`), what applications do by themselves is no milestone.
 pub(crate) fn is_milestone(world: &World, first: EventId, end: EventId, scripted: bool) -> bool {
-    let cast = Cast::new(world);
-    let events = cast.trace().since(first).take_while(|event| event.id < end);
+    let names = Names::new(world);
+    let events = names.trace().since(first).take_while(|event| event.id < end);
     let mut can_be = events.filter(|event| kinds::of(event).milestone);
     let mut routine = false;
     can_be.any(|event| {
-        let rank = rank(cast, event);
+        let rank = rank(names, event);
         routine |= rank == Rank::Routine;
         rank == Rank::News
     }) || routine && !scripted && !awaits_something(world)
 }
 
-fn rank(cast: Cast<'_>, event: &Event) -> Rank {
+fn rank(names: Names<'_>, event: &Event) -> Rank {
     let news = |is: bool| if is { Rank::News } else { Rank::None };
     match &event.kind {
         // A supervisor starts it again: that follows from the crash.
         EventKind::Started => news(event.cause.is_none()),
         EventKind::Dropped { sent, .. } => {
-            let class = cast.event(*sent).and_then(|sent| Class::of(cast.trace(), sent));
+            let class = names.event(*sent).and_then(|sent| Class::of(names.trace(), sent));
             match class {
-                Some(Class::Publish | Class::Ack) if is_by_app(cast, event.id) => Rank::Routine,
+                Some(Class::Publish | Class::Ack) if is_by_app(names, event.id) => Rank::Routine,
                 Some(Class::Publish | Class::Ack) => Rank::News,
                 _ => Rank::None,
             }
         }
-        EventKind::Note(Note::Server(note)) => of_server(cast, event, note),
-        EventKind::Note(Note::Client(note)) => of_client(cast, event, note),
+        EventKind::Note(Note::Server(note)) => of_server(names, event, note),
+        EventKind::Note(Note::Client(note)) => of_client(names, event, note),
         _ => Rank::News,
     }
 }
 
-fn of_server(cast: Cast<'_>, event: &Event, note: &server::Note) -> Rank {
+fn of_server(names: Names<'_>, event: &Event, note: &server::Note) -> Rank {
     use server::Note;
-    let world = cast.world();
+    let world = names.world();
     let leads = |stream: &str| {
         let hosted = world.server(event.place).and_then(|server| server.stream(stream));
         hosted.is_some_and(|hosted| hosted.leading)
     };
-    let told = || if is_by_app(cast, event.id) { Rank::Routine } else { Rank::News };
+    let told = || if is_by_app(names, event.id) { Rank::Routine } else { Rank::News };
     match note {
         Note::Stored { stream, subject, .. } => {
             if !leads(stream) || matches!(Place::of(subject), Some(Place::Chunk { .. })) {
@@ -114,11 +114,11 @@ fn of_server(cast: Cast<'_>, event: &Event, note: &server::Note) -> Rank {
     }
 }
 
-fn of_client(cast: Cast<'_>, event: &Event, note: &client::Note) -> Rank {
+fn of_client(names: Names<'_>, event: &Event, note: &client::Note) -> Rank {
     use client::Note;
     match note {
         Note::OpEnded { op, outcome } => {
-            let client = cast.world().client(event.place);
+            let client = names.world().client(event.place);
             let Some(record) = client.and_then(|client| client.op(*op)) else { return Rank::None };
             match (record.part_of, record.own, &*record.call, &**outcome) {
                 (Some(_), ..) | (.., Outcome::Sent { .. }) => Rank::None,
@@ -133,14 +133,14 @@ fn of_client(cast: Cast<'_>, event: &Event, note: &client::Note) -> Rank {
 }
 
 /// Returns whether an application's behaviour made the call that caused an event.
-fn is_by_app(cast: Cast<'_>, event: EventId) -> bool {
-    let call = causes(cast, event).find_map(|cause| match &cause.kind {
+fn is_by_app(names: Names<'_>, event: EventId) -> bool {
+    let call = causes(names, event).find_map(|cause| match &cause.kind {
         EventKind::Note(Note::Client(client::Note::OpStarted { op, .. })) => {
             Some((cause.place, *op))
         }
         _ => None,
     });
-    call.and_then(|(by, op)| whole(cast.world(), by, op)).is_some_and(|record| record.own)
+    call.and_then(|(by, op)| whole(names.world(), by, op)).is_some_and(|record| record.own)
 }
 
 /// Returns the outermost call that this one is part of.

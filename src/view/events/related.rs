@@ -8,7 +8,7 @@ use crate::world::World;
 
 use super::traced;
 use crate::view::base::entity::Entity;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::query::causes::root;
 use crate::view::query::flow::Flow;
 
@@ -26,15 +26,15 @@ impl Related {
     /// Finds everything related to these things.
     pub fn new<'a>(world: &World, things: impl IntoIterator<Item = &'a Entity>) -> Self {
         let mut related = Self::default();
-        let cast = Cast::new(world);
+        let names = Names::new(world);
         for thing in things {
-            related.add(cast, thing);
+            related.add(names, thing);
             related.focus.push(thing.clone());
         }
         related
     }
 
-    fn add(&mut self, cast: Cast<'_>, thing: &Entity) {
+    fn add(&mut self, names: Names<'_>, thing: &Entity) {
         match thing {
             Entity::Cluster(_) => {}
             Entity::Server(process) | Entity::App(process) => {
@@ -46,7 +46,7 @@ impl Related {
             }
             Entity::Stream { cluster, name } | Entity::Message { cluster, stream: name, .. } => {
                 self.streams.insert((*cluster, Arc::clone(name)));
-                for stream in cast.world().streams() {
+                for stream in names.world().streams() {
                     if stream.cluster == *cluster && stream.name == name {
                         self.processes.extend(stream.replicas.iter().map(|r| r.server));
                     }
@@ -54,12 +54,12 @@ impl Related {
             }
             Entity::Consumer { cluster, stream, name } => {
                 self.streams.insert((*cluster, Arc::clone(stream)));
-                if let Some(consumer) = cast.world().consumer(*cluster, stream, name) {
+                if let Some(consumer) = names.world().consumer(*cluster, stream, name) {
                     self.processes.extend(consumer.replicas.iter().map(|r| r.server));
                 }
             }
             Entity::Flow { .. } => {
-                let Some(flow) = Flow::find(cast.world(), thing) else { return };
+                let Some(flow) = Flow::find(names.world(), thing) else { return };
                 self.streams.insert((flow.cluster, Arc::clone(flow.stream)));
                 if let Some(cluster) = flow.origin_cluster {
                     self.streams.insert((cluster, flow.source.name.as_str().into()));
@@ -68,28 +68,29 @@ impl Related {
                 self.processes.extend(view.map(|view| view.server));
                 self.processes.extend(view.and_then(|view| view.origin_server));
             }
-            Entity::Event(event) => self.add_event(cast, *event),
+            Entity::Event(event) => self.add_event(names, *event),
         }
     }
 
     /// Adds the path of the message that a client has just traced, as far as it has come.
-    pub fn add_traced(&mut self, cast: Cast<'_>) {
-        let Some(began) = traced::last(cast.world()) else { return };
-        for part in traced::since(cast, began) {
+    pub fn add_traced(&mut self, names: Names<'_>) {
+        let Some(began) = traced::last(names.world()) else { return };
+        for part in traced::since(names, began) {
             self.processes.insert(part.at);
             for other in part.to.iter().copied().chain(part.from) {
                 self.processes.insert(other);
                 self.links.insert((part.at.min(other), part.at.max(other)));
             }
-            if let (Some(stream), Some(cluster)) = (part.stream, cast.world().cluster_of(part.at)) {
+            if let (Some(stream), Some(cluster)) = (part.stream, names.world().cluster_of(part.at))
+            {
                 self.streams.insert((cluster, Arc::clone(stream)));
             }
         }
     }
 
-    fn add_event(&mut self, cast: Cast<'_>, id: EventId) {
-        let Some(event) = cast.event(id) else { return };
-        self.roots.insert(root(cast, id));
+    fn add_event(&mut self, names: Names<'_>, id: EventId) {
+        let Some(event) = names.event(id) else { return };
+        self.roots.insert(root(names, id));
         self.processes.insert(event.place);
         let other = match &event.kind {
             EventKind::Sent { to, .. } => Some(*to),
@@ -127,7 +128,7 @@ impl Related {
     }
 
     /// Returns whether an event is related to them: it is one of them, or began with the same input.
-    pub fn event(&self, cast: Cast<'_>, event: EventId) -> bool {
-        !self.roots.is_empty() && self.roots.contains(&root(cast, event))
+    pub fn event(&self, names: Names<'_>, event: EventId) -> bool {
+        !self.roots.is_empty() && self.roots.contains(&root(names, event))
     }
 }

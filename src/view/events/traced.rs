@@ -8,8 +8,8 @@ use crate::nats::{Subject, TRACE_DEST};
 use crate::server;
 use crate::world::{Event, Note, World};
 
-use crate::view::base::names::Cast;
-use crate::view::model::caption_builder::Say;
+use crate::view::base::names::Names;
+use crate::view::model::caption_builder::CaptionBuilder;
 
 /// The time for which a path is shown on the stage, and the number of events in which it is looked for.
 const SHOWN: Span = Span::secs(10);
@@ -32,13 +32,13 @@ pub struct Part<'a> {
 
 impl<'a> Part<'a> {
     /// Reads an event; none if it is not part of a trace.
-    pub fn of(cast: Cast<'a>, event: &'a Event) -> Option<Self> {
+    pub fn of(names: Names<'a>, event: &'a Event) -> Option<Self> {
         let EventKind::Note(Note::Server(server::Note::Traced { subject, to, stream })) =
             &event.kind
         else {
             return None;
         };
-        let from = match &cast.event(event.cause?)?.kind {
+        let from = match &names.event(event.cause?)?.kind {
             EventKind::Arrived { from, .. } => Some(*from),
             _ => None,
         };
@@ -46,11 +46,11 @@ impl<'a> Part<'a> {
     }
 
     /// Adds the receivers: "n3 and to ORDERS".
-    pub fn goes_to(self, cast: Cast<'_>, say: Say) -> Say {
-        let say = say.all(cast, self.to);
-        let Some(stream) = self.stream else { return say };
-        let say = if self.to.is_empty() { say } else { say.text(" and to ") };
-        say.stream(cast.world().cluster_of(self.at).unwrap_or(0), stream)
+    pub fn goes_to(self, names: Names<'_>, out: CaptionBuilder) -> CaptionBuilder {
+        let out = out.all(names, self.to);
+        let Some(stream) = self.stream else { return out };
+        let out = if self.to.is_empty() { out } else { out.text(" and to ") };
+        out.stream(names.world().cluster_of(self.at).unwrap_or(0), stream)
     }
 
     /// Returns whether no subscriber and no stream gets the message.
@@ -60,9 +60,9 @@ impl<'a> Part<'a> {
 }
 
 /// Returns the path of the messages that were traced since `began`, as far as they have come.
-pub fn since(cast: Cast<'_>, began: Time) -> Vec<Part<'_>> {
-    let events = cast.trace().iter().rev().take(RECENT).take_while(|event| event.at >= began);
-    let mut parts: Vec<Part<'_>> = events.filter_map(|event| Part::of(cast, event)).collect();
+pub fn since(names: Names<'_>, began: Time) -> Vec<Part<'_>> {
+    let events = names.trace().iter().rev().take(RECENT).take_while(|event| event.at >= began);
+    let mut parts: Vec<Part<'_>> = events.filter_map(|event| Part::of(names, event)).collect();
     parts.reverse();
     parts
 }
@@ -83,16 +83,16 @@ pub fn last(world: &World) -> Option<Time> {
 
 /// Describes the whole path: "The trace of orders.new leads from cli to n2, from n2 to n3 and to ORDERS, from
 /// n3 to audit".
-pub fn whole(cast: Cast<'_>, say: Say, began: Time) -> Option<Say> {
-    let parts = since(cast, began);
+pub fn whole(names: Names<'_>, out: CaptionBuilder, began: Time) -> Option<CaptionBuilder> {
+    let parts = since(names, began);
     let first = parts.first()?;
-    let say = say.text("The trace of ").message(first.subject).text(" leads from ");
-    let mut say = say.who(cast, first.from?).text(" to ").who(cast, first.at);
+    let out = out.text("The trace of ").message(first.subject).text(" leads from ");
+    let mut out = out.who(names, first.from?).text(" to ").who(names, first.at);
     for part in &parts {
-        say = match part.is_nowhere() {
-            true => say.text(" and no further: no subscriber or stream wants it"),
-            false => part.goes_to(cast, say.text(", from ").who(cast, part.at).text(" to ")),
+        out = match part.is_nowhere() {
+            true => out.text(" and no further: no subscriber or stream wants it"),
+            false => part.goes_to(names, out.text(", from ").who(names, part.at).text(" to ")),
         };
     }
-    Some(say)
+    Some(out)
 }

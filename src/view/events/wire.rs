@@ -17,7 +17,7 @@ use crate::server::{
 use crate::world::{Event, Node};
 
 use crate::view::base::format::{count, escaped};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::model::{Direction, WireLine};
 use crate::view::query::stream_content::{command_text, consumer_command_text};
@@ -51,15 +51,15 @@ impl WireText {
 }
 
 /// Returns the frame that was sent with an event, as a line of the wire view; none for other events.
-pub fn line(cast: Cast<'_>, event: &Event, highlighted: bool) -> Option<WireLine> {
+pub fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLine> {
     let EventKind::Sent { to, frame, .. } = &event.kind else { return None };
     let text = wire_text(frame);
     let (verb, rest) = text.line.split_once(' ').unwrap_or((&text.line, ""));
     Some(WireLine {
         event: event.id,
         at: event.at,
-        from: cast.name(event.place),
-        to: cast.name(*to),
+        from: names.name(event.place),
+        to: names.name(*to),
         direction: match frame {
             Frame::Client(_) => Direction::ToServer,
             Frame::Server(_) => Direction::ToApp,
@@ -69,7 +69,7 @@ pub fn line(cast: Cast<'_>, event: &Event, highlighted: bool) -> Option<WireLine
         rest: rest.to_owned(),
         body: text.body,
         bytes: text.bytes,
-        class: Class::of(cast.trace(), event).unwrap_or(Class::Protocol),
+        class: Class::of(names.trace(), event).unwrap_or(Class::Protocol),
         highlighted,
         now: false,
     })

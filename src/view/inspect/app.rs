@@ -10,11 +10,11 @@ use crate::nats::{Message, json};
 use crate::view::actions::buttons::publish_action;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, count, escaped, grouped, short};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::caption::{describe_call, kv, object};
 use crate::view::events::kinds::went_wrong;
-use crate::view::model::caption_builder::Say;
+use crate::view::model::caption_builder::CaptionBuilder;
 use crate::view::model::{
     Action, ActionKind, Inspection, KnobPanel, KnobRow, Row, Section, Stat, Tab,
 };
@@ -25,9 +25,9 @@ use super::parts::{
     DATA, ROWS, badge, fact, fact_of, facts, process_actions, row, stat, state_badge, table,
 };
 
-pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
-    let world = cast.world();
-    if cast.is_server(process) || world.is_removed(process) || world.name(process).is_empty() {
+pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
+    let world = names.world();
+    if names.is_server(process) || world.is_removed(process) || world.name(process).is_empty() {
         return None;
     }
     let state = world.sim().state(process);
@@ -39,7 +39,7 @@ pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
         _ => state_badge(state),
     }];
     badges.push(match server {
-        Some(server) => badge(format!("on {}", cast.name(server)), Token::Muted),
+        Some(server) => badge(format!("on {}", names.name(server)), Token::Muted),
         None => badge("not connected", Token::Fault),
     });
     let received: u64 = client.iter().flat_map(|c| c.ops()).map(|(_, op)| op.received_total).sum();
@@ -51,7 +51,7 @@ pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
         entity: Entity::App(process),
         kind: "app",
         title: world.short_name(process).to_owned(),
-        place: format!("in {}", cast.cluster(world.cluster_of(process).unwrap_or(0))),
+        place: format!("in {}", names.cluster(world.cluster_of(process).unwrap_or(0))),
         badges,
         shown_as: None,
         stats: match client.and_then(Client::program) {
@@ -65,10 +65,10 @@ pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
         },
         tabs: match client {
             Some(client) => vec![
-                behaviour(cast, process, client),
-                Some(Tab { name: "Operations", sections: vec![operations(cast, client)] }),
-                Some(Tab { name: "Received", sections: vec![messages(cast, client)] }),
-                Some(Tab { name: "Connection", sections: vec![connection(cast, client)] }),
+                behaviour(names, process, client),
+                Some(Tab { name: "Operations", sections: vec![operations(names, client)] }),
+                Some(Tab { name: "Received", sections: vec![messages(names, client)] }),
+                Some(Tab { name: "Connection", sections: vec![connection(names, client)] }),
             ]
             .into_iter()
             .flatten()
@@ -86,15 +86,15 @@ pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
             .chain(switch(world.name(process), client))
             .chain(process_actions(world.name(process), world.short_name(process), state))
             .chain(
-                client.filter(|_| !is_console(cast, process)).map(|_| remove(world.name(process))),
+                client.filter(|_| !is_console(names, process)).map(|_| remove(world.name(process))),
             )
             .collect(),
     })
 }
 
 /// Returns whether it is the console's client, which cannot be removed.
-fn is_console(cast: Cast<'_>, process: ProcId) -> bool {
-    cast.spec(process).is_some_and(|spec| spec.acts_as() == Role::Console)
+fn is_console(names: Names<'_>, process: ProcId) -> bool {
+    names.spec(process).is_some_and(|spec| spec.acts_as() == Role::Console)
 }
 
 /// Returns the button that removes it.
@@ -151,9 +151,9 @@ fn tally_stats(behaviour: &Behaviour, counters: &Counters) -> Vec<Stat> {
 }
 
 /// Returns its current activity, and the messages it has in hand.
-fn behaviour(cast: Cast<'_>, process: ProcId, client: &Client) -> Option<Tab> {
+fn behaviour(names: Names<'_>, process: ProcId, client: &Client) -> Option<Tab> {
     let program = client.program()?;
-    let world = cast.world();
+    let world = names.world();
     let cluster = world.cluster_of(process).unwrap_or(0);
     let mut sections = Vec::new();
     if let Some(words) = activity::words(client) {
@@ -167,16 +167,16 @@ fn behaviour(cast: Cast<'_>, process: ProcId, client: &Client) -> Option<Tab> {
         sections.push(facts("", list));
     }
     if let (Some(known), Behaviour::Kv(app)) = (program.kv_data(), &**program.behaviour()) {
-        sections.extend(knows(cast, cluster, app, known));
+        sections.extend(knows(names, cluster, app, known));
     }
     Some(Tab { name: "Now", sections })
 }
 
 /// Returns the application's view of its bucket, which may be out of date.
-fn knows(cast: Cast<'_>, cluster: usize, app: &KvApp, known: KvAppData<'_>) -> Vec<Section> {
-    let now = cast.world().now();
+fn knows(names: Names<'_>, cluster: usize, app: &KvApp, known: KvAppData<'_>) -> Vec<Section> {
+    let now = names.world().now();
     let name: Arc<str> = format!("KV_{}", app.bucket).into();
-    let there = cast.world().stream(cluster, &name).is_some();
+    let there = names.world().stream(cluster, &name).is_some();
     let bucket = match there {
         true => fact_of("bucket", &app.bucket, Entity::Stream { cluster, name }),
         false => fact("bucket", format!("{}: does not exist", app.bucket)),
@@ -228,8 +228,8 @@ fn knobs(name: &str, client: &Client) -> Option<KnobPanel> {
 }
 
 /// Returns its operations, newest first.
-fn operations(cast: Cast<'_>, client: &Client) -> Section {
-    let now = cast.world().now();
+fn operations(names: Names<'_>, client: &Client) -> Section {
+    let now = names.world().now();
     let rows: Vec<Row> = client
         .ops()
         .rev()
@@ -250,8 +250,8 @@ fn operations(cast: Cast<'_>, client: &Client) -> Section {
 }
 
 /// Returns the messages its subscriptions received, newest first.
-fn messages(cast: Cast<'_>, client: &Client) -> Section {
-    let now = cast.world().now();
+fn messages(names: Names<'_>, client: &Client) -> Section {
+    let now = names.world().now();
     let mut received: Vec<(OpId, crate::kernel::Time, &Message)> = client
         .ops()
         .filter(|(_, op)| op.is_lasting())
@@ -269,17 +269,19 @@ fn messages(cast: Cast<'_>, client: &Client) -> Section {
     table("", vec!["Subject", "Data", "Age"], rows.collect(), "No messages received yet.")
 }
 
-fn connection(cast: Cast<'_>, client: &Client) -> Section {
+fn connection(names: Names<'_>, client: &Client) -> Section {
     let mut list = vec![fact("name", client.name())];
     match client.connection().connected_to() {
-        Some(server) => list.push(fact_of("connected to", cast.name(server), cast.entity(server))),
+        Some(server) => {
+            list.push(fact_of("connected to", names.name(server), names.entity(server)))
+        }
         None => list.push(fact("connected to", "no server")),
     }
     if let Some(server) = client.connection().connecting_to() {
-        list.push(fact_of("trying", cast.name(server), cast.entity(server)));
+        list.push(fact_of("trying", names.name(server), names.entity(server)));
     }
     let servers: Vec<String> =
-        client.connection().servers().iter().map(|server| cast.name(*server)).collect();
+        client.connection().servers().iter().map(|server| names.name(*server)).collect();
     list.push(fact("tries in order", servers.join(", ")));
     for (op, subject) in client.subscriptions() {
         list.push(fact(&format!("subscription {}", op.0), subject));
@@ -289,7 +291,7 @@ fn connection(cast: Cast<'_>, client: &Client) -> Section {
 
 /// Describes a call in a few words.
 pub(super) fn call_text(call: &Call) -> String {
-    let caption = describe_call(Say::default(), call);
+    let caption = describe_call(CaptionBuilder::default(), call);
     caption.done().text().trim().trim_end_matches('.').to_owned()
 }
 

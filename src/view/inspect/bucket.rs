@@ -3,9 +3,9 @@
 use crate::client::kv::Operation;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, brief, escaped, grouped, size, time_left};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
-use crate::view::model::{CellKind, Holding, HoldingCell, Row, Section, Stat};
+use crate::view::model::{CellKind, EntryCell, Row, Section, Stat, StoredEntry};
 use crate::view::query::bucket as told;
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content::{self, Stream};
@@ -30,26 +30,26 @@ pub(super) fn stats(stream: &Stream) -> Vec<Stat> {
 }
 
 pub(super) fn sections(
-    cast: Cast<'_>,
+    names: Names<'_>,
     view: &StreamView<'_>,
     best: &Replica<'_>,
     most: usize,
 ) -> Vec<Section> {
     let bucket = Bucket::of(best.stream);
-    let keys = bucket.keys.iter().take(most).map(|key| holding(cast, view, best.stream, key));
-    let holdings = Section::Holdings {
+    let keys = bucket.keys.iter().take(most).map(|key| holding(names, view, best.stream, key));
+    let holdings = Section::Entries {
         objects: false,
         rows: keys.collect(),
         more: bucket.keys.len().saturating_sub(most),
         empty: "No keys. To add one, press Put.",
     };
-    let losses = Loss::all(cast, view.name, &bucket);
-    let lost = (!losses.is_empty()).then(|| lost(cast, &losses));
-    held::sections(cast, view, holdings, lost, bucket.left_out)
+    let losses = Loss::all(names, view.name, &bucket);
+    let lost = (!losses.is_empty()).then(|| lost(names, &losses));
+    held::sections(names, view, holdings, lost, bucket.left_out)
 }
 
-fn holding(cast: Cast<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) -> Holding {
-    let now = cast.world().now();
+fn holding(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) -> StoredEntry {
+    let now = names.world().now();
     let count = key.revisions.len();
     let cells = key.revisions.iter().enumerate().map(|(n, revision)| {
         let number = revision.number();
@@ -59,7 +59,7 @@ fn holding(cast: Cast<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) ->
             _ => (CellKind::Tombstone, format!("a marker: {}", told::state(revision))),
         };
         let word = told::word(revision);
-        HoldingCell {
+        EntryCell {
             entity: held::message(view, number),
             text: word.map_or_else(|| number.to_string(), |word| format!("{word} {number}")),
             kind,
@@ -71,7 +71,7 @@ fn holding(cast: Cast<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) ->
     });
     let last = key.last();
     let marker = last.filter(|last| last.operation != Operation::Put);
-    Holding {
+    StoredEntry {
         name: key.name.clone(),
         state: marker.map(|last| badge(told::state(last), Token::Muted)),
         value: last
@@ -85,19 +85,19 @@ fn holding(cast: Cast<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) ->
             Some((share, format!("{} of {} left", time_left(over), brief(span))))
         }),
         age: last.map(|last| age(now.since(last.message.at))),
-        ..Holding::default()
+        ..StoredEntry::default()
     }
 }
 
 /// Returns the refused updates, the last one first.
-fn lost(cast: Cast<'_>, losses: &[(String, Loss)]) -> Section {
-    let now = cast.world().now();
+fn lost(names: Names<'_>, losses: &[(String, Loss)]) -> Section {
+    let now = names.world().now();
     let revision = |seq: u64| if seq == 0 { "none".to_owned() } else { seq.to_string() };
     let rows = losses.iter().rev().map(|(key, loss)| Row {
         entity: Some(Entity::Event(loss.event)),
         tone: Some(Token::Fault),
         ..row(vec![
-            cast.name(loss.by),
+            names.name(loss.by),
             key.clone(),
             revision(loss.expected),
             loss.found.map_or_else(|| "being written".to_owned(), revision),

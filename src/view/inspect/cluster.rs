@@ -4,22 +4,22 @@ use std::sync::Arc;
 
 use crate::view::base::entity::Entity;
 use crate::view::base::format::grouped;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::model::{Inspection, Row, Tab};
 use crate::view::query::stream_content;
 
 use super::parts::{fact, facts, row, stat, table};
 
-pub(super) fn inspect(cast: Cast<'_>, index: usize) -> Option<Inspection> {
-    let world = cast.world();
+pub(super) fn inspect(names: Names<'_>, index: usize) -> Option<Inspection> {
+    let world = names.world();
     let cluster = world.topology().clusters.get(index)?;
     let streams: Vec<_> =
         world.streams().into_iter().filter(|stream| stream.cluster == index).collect();
     let own = world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(index));
     let servers: Vec<Row> = own
         .map(|(process, state, server)| Row {
-            entity: Some(cast.entity(process)),
+            entity: Some(names.entity(process)),
             ..row(vec![
                 server.config().name.to_string(),
                 super::parts::state_badge(Some(state)).text,
@@ -36,7 +36,7 @@ pub(super) fn inspect(cast: Cast<'_>, index: usize) -> Option<Inspection> {
             tone: stream.leader().is_none().then_some(Token::Fault),
             ..row(vec![
                 stream.name.to_string(),
-                stream.leader().map_or_else(|| "none".to_owned(), |leader| cast.name(leader)),
+                stream.leader().map_or_else(|| "none".to_owned(), |leader| names.name(leader)),
                 format!("R{}", stream.replicas.len()),
                 best.map_or_else(String::new, |state| grouped(state.messages)),
             ])

@@ -8,7 +8,7 @@ use crate::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo};
 use crate::nats::json::to_value;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, count, grouped};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::model::{Badge, Inspection, Row, Section, StripCell, StripState, Tab};
 use crate::view::query::stream_content::{self, Stream};
@@ -23,13 +23,13 @@ use super::raft_log::raft_log;
 const STRIP: u64 = 36;
 
 pub(super) fn inspect(
-    cast: Cast<'_>,
+    names: Names<'_>,
     cluster: usize,
     stream: &Arc<str>,
     name: &Arc<str>,
     rows: usize,
 ) -> Option<Inspection> {
-    let world = cast.world();
+    let world = names.world();
     let view = world.consumer(cluster, stream, name)?;
     let best = view.best()?;
     let info = world.consumer_info(cluster, stream, name)?;
@@ -38,7 +38,7 @@ pub(super) fn inspect(
         entity: Entity::Consumer { cluster, stream: Arc::clone(stream), name: Arc::clone(name) },
         kind: "consumer",
         title: name.to_string(),
-        place: format!("of {stream} in {}", cast.cluster(cluster)),
+        place: format!("of {stream} in {}", names.cluster(cluster)),
         badges: badges(&view, &info),
         shown_as: None,
         stats: vec![
@@ -51,15 +51,15 @@ pub(super) fn inspect(
             Tab {
                 name: "State",
                 sections: vec![
-                    strip(cast, cluster, stream, best, &info),
-                    state(cast, &view, &info, owner),
+                    strip(names, cluster, stream, best, &info),
+                    state(names, &view, &info, owner),
                 ],
             },
-            Tab { name: "Ack pending", sections: vec![out(cast, cluster, stream, &view)] },
-            Tab { name: "Pulls", sections: vec![pulls(cast, &view)] },
-            Tab { name: "Raft", sections: raft(cast, &view, rows) },
+            Tab { name: "Ack pending", sections: vec![out(names, cluster, stream, &view)] },
+            Tab { name: "Pulls", sections: vec![pulls(names, &view)] },
+            Tab { name: "Raft", sections: raft(names, &view, rows) },
             Tab { name: "Config", sections: vec![config(&info.config)] },
-            Tab { name: "API", sections: api(cast, cluster, stream, name) },
+            Tab { name: "API", sections: api(names, cluster, stream, name) },
         ],
         actions: Vec::new(),
         knobs: None,
@@ -92,13 +92,13 @@ fn badges(view: &ConsumerView<'_>, info: &ConsumerInfo) -> Vec<Badge> {
 
 /// Returns the newest messages of the stream with their state at the consumer.
 fn strip(
-    cast: Cast<'_>,
+    names: Names<'_>,
     cluster: usize,
     stream: &Arc<str>,
     best: &ConsumerReplica<'_>,
     info: &ConsumerInfo,
 ) -> Section {
-    let owner = cast.world().stream(cluster, stream);
+    let owner = names.world().stream(cluster, stream);
     let content: Option<&Stream> = owner.as_ref().and_then(|s| s.best()).map(|best| best.stream);
     let pending: Vec<_> = best.consumer.pending().collect();
     let next = best.consumer.next_sequence();
@@ -121,11 +121,11 @@ fn strip(
         note.push(format!("{} ack pending", info.num_ack_pending));
     }
     let first = pending.iter().filter(|p| !p.queued).filter_map(|p| p.deadline).min();
-    note.extend(first.map(|at| format!("{} left", age(at.since(cast.world().now())))));
+    note.extend(first.map(|at| format!("{} left", age(at.since(names.world().now())))));
     Section::Strip { cells: cells.collect(), note: note.join(" · ") }
 }
 
-fn state(cast: Cast<'_>, view: &ConsumerView<'_>, info: &ConsumerInfo, owner: Entity) -> Section {
+fn state(names: Names<'_>, view: &ConsumerView<'_>, info: &ConsumerInfo, owner: Entity) -> Section {
     let at = |at: &SequenceInfo| format!("delivery {} · stream {}", at.consumer_seq, at.stream_seq);
     let mut list = vec![
         fact("last delivered", at(&info.delivered)),
@@ -158,7 +158,7 @@ fn state(cast: Cast<'_>, view: &ConsumerView<'_>, info: &ConsumerInfo, owner: En
         list.push(fact("paused for", age(crate::kernel::Span(left))));
     }
     match view.leader() {
-        Some(leader) => list.push(fact_of("leader", cast.name(leader), cast.entity(leader))),
+        Some(leader) => list.push(fact_of("leader", names.name(leader), names.entity(leader))),
         None => list.push(fact("leader", "none: nothing is delivered")),
     }
     list.push(fact_of("stream", view.stream, owner));
@@ -166,9 +166,9 @@ fn state(cast: Cast<'_>, view: &ConsumerView<'_>, info: &ConsumerInfo, owner: En
 }
 
 /// Returns the messages waiting for an ack.
-fn out(cast: Cast<'_>, cluster: usize, stream: &Arc<str>, view: &ConsumerView<'_>) -> Section {
-    let now = cast.world().now();
-    let owner = cast.world().stream(cluster, stream);
+fn out(names: Names<'_>, cluster: usize, stream: &Arc<str>, view: &ConsumerView<'_>) -> Section {
+    let now = names.world().now();
+    let owner = names.world().stream(cluster, stream);
     let content = owner.as_ref().and_then(|s| s.best()).map(|best| best.stream);
     let rows = view.pending().into_iter().map(|pending| {
         let message = content.and_then(|stream| stream_content::get(stream, pending.sseq));
@@ -197,8 +197,8 @@ fn out(cast: Cast<'_>, cluster: usize, stream: &Arc<str>, view: &ConsumerView<'_
 }
 
 /// Returns the waiting pull requests.
-fn pulls(cast: Cast<'_>, view: &ConsumerView<'_>) -> Section {
-    let now = cast.world().now();
+fn pulls(names: Names<'_>, view: &ConsumerView<'_>) -> Section {
+    let now = names.world().now();
     let rows = view.waiting().into_iter().map(|waiting| {
         row(vec![
             waiting.batch.to_string(),
@@ -218,7 +218,7 @@ fn pulls(cast: Cast<'_>, view: &ConsumerView<'_>) -> Section {
     )
 }
 
-fn raft(cast: Cast<'_>, view: &ConsumerView<'_>, rows: usize) -> Vec<Section> {
+fn raft(names: Names<'_>, view: &ConsumerView<'_>, rows: usize) -> Vec<Section> {
     let Some(group) = view.group else {
         return vec![Section::Note(
             "This consumer has one replica, so it needs no Raft group.".to_owned(),
@@ -227,19 +227,19 @@ fn raft(cast: Cast<'_>, view: &ConsumerView<'_>, rows: usize) -> Vec<Section> {
     let leader = view.leader();
     let members = view.replicas.iter().filter_map(|replica| Some((replica, replica.raft?)));
     let named: Vec<_> =
-        members.clone().map(|(replica, raft)| (cast.name(replica.server), raft)).collect();
+        members.clone().map(|(replica, raft)| (names.name(replica.server), raft)).collect();
     let copies = members.map(|(replica, raft)| {
         let state = Some(replica.state).filter(|state| *state != ProcState::Down);
         Row {
-            entity: Some(cast.entity(replica.server)),
+            entity: Some(names.entity(replica.server)),
             tone: (Some(replica.server) == leader).then_some(Token::Deliver),
             ..row(vec![
-                cast.name(replica.server),
+                names.name(replica.server),
                 role(raft, state).to_owned(),
                 raft.term().to_string(),
                 raft.commit().to_string(),
                 raft.applied().to_string(),
-                raft.leader().map_or_else(|| "–".to_owned(), |id| cast.name(peer(id))),
+                raft.leader().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
             ])
         }
     });
@@ -259,16 +259,16 @@ fn config(config: &ConsumerConfig) -> Section {
     settings(&to_value(config))
 }
 
-fn api(cast: Cast<'_>, cluster: usize, stream: &str, name: &str) -> Vec<Section> {
-    match cast.world().consumer_info_json(cluster, stream, name) {
+fn api(names: Names<'_>, cluster: usize, stream: &str, name: &str) -> Vec<Section> {
+    match names.world().consumer_info_json(cluster, stream, name) {
         Some(text) => vec![json(&format!("$JS.API.CONSUMER.INFO.{stream}.{name}"), &text)],
         None => vec![Section::Note("No server can answer this request now.".to_owned())],
     }
 }
 
 /// Returns the consumers of a stream, for the stream's own inspection.
-pub(super) fn of_stream(cast: Cast<'_>, cluster: usize, stream: &Arc<str>) -> Section {
-    let world = cast.world();
+pub(super) fn of_stream(names: Names<'_>, cluster: usize, stream: &Arc<str>) -> Section {
+    let world = names.world();
     let rows = world.consumers_of(cluster, stream).into_iter().filter_map(|view| {
         let info = world.consumer_info(cluster, stream, view.name)?;
         let (stream, name) = (Arc::clone(stream), Arc::clone(view.name));

@@ -5,7 +5,7 @@ use crate::nats::Message;
 use crate::server::Frame;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, escaped, seconds, size};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::base::traffic_class::Class;
 use crate::view::caption;
@@ -17,8 +17,8 @@ use crate::world::Event;
 
 use super::parts::{badge, fact, fact_of, facts, row, stat, table};
 
-pub(super) fn inspect(cast: Cast<'_>, id: EventId) -> Option<Inspection> {
-    let event = cast.event(id)?;
+pub(super) fn inspect(names: Names<'_>, id: EventId) -> Option<Inspection> {
+    let event = names.event(id)?;
     // An arrival is shown with the frame that arrived.
     let sent = match &event.kind {
         EventKind::Sent { .. } => Some(id),
@@ -27,11 +27,11 @@ pub(super) fn inspect(cast: Cast<'_>, id: EventId) -> Option<Inspection> {
         | EventKind::Retransmitted { sent, .. } => Some(*sent),
         _ => None,
     };
-    let sending = sent.and_then(|sent| cast.sent(sent));
-    let class = sending.and_then(|(event, ..)| Class::of(cast.trace(), event));
+    let sending = sent.and_then(|sent| names.sent(sent));
+    let class = sending.and_then(|(event, ..)| Class::of(names.trace(), event));
     let tone = class.map_or(Token::Muted, Class::token);
     let mut tabs = Vec::new();
-    let mut sections = vec![facts("", about(cast, event))];
+    let mut sections = vec![facts("", about(names, event))];
     let mut stats = vec![stat("event", id.0)];
     if let Some((_, _, frame)) = sending {
         let text = wire_text(frame);
@@ -44,11 +44,11 @@ pub(super) fn inspect(cast: Cast<'_>, id: EventId) -> Option<Inspection> {
         });
     }
     tabs.push(Tab { name: "Event", sections });
-    tabs.push(Tab { name: "Why", sections: vec![Section::Why(why(cast, id))] });
+    tabs.push(Tab { name: "Why", sections: vec![Section::Why(why(names, id))] });
     Some(Inspection {
         entity: Entity::Event(id),
         kind: if sending.is_some() { "packet" } else { "event" },
-        title: title(cast, event, class),
+        title: title(names, event, class),
         place: format!("at {}", seconds(event.at, true)),
         badges: vec![badge(class.map_or(kinds::of(event).name, Class::label), tone)],
         shown_as: None,
@@ -59,12 +59,12 @@ pub(super) fn inspect(cast: Cast<'_>, id: EventId) -> Option<Inspection> {
     })
 }
 
-fn title(cast: Cast<'_>, event: &Event, class: Option<Class>) -> String {
+fn title(names: Names<'_>, event: &Event, class: Option<Class>) -> String {
     let sent = match &event.kind {
         EventKind::Arrived { sent, .. } | EventKind::Dropped { sent, .. } => *sent,
         _ => event.id,
     };
-    let frame = cast.sent(sent).map(|(_, _, frame)| frame);
+    let frame = names.sent(sent).map(|(_, _, frame)| frame);
     // Messages to an inbox are named by their class: the inbox's name means nothing to a reader.
     if let (Some(frame), Some(class @ (Class::Ack | Class::Rejection | Class::ControlReply))) =
         (frame, class)
@@ -82,12 +82,13 @@ fn title(cast: Cast<'_>, event: &Event, class: Option<Class>) -> String {
     }
 }
 
-fn about(cast: Cast<'_>, event: &Event) -> Vec<Fact> {
-    let who = |name: &str, process: ProcId| fact_of(name, cast.name(process), cast.entity(process));
-    let past = cast.world().now().since(event.at);
+fn about(names: Names<'_>, event: &Event) -> Vec<Fact> {
+    let who =
+        |name: &str, process: ProcId| fact_of(name, names.name(process), names.entity(process));
+    let past = names.world().now().since(event.at);
     let ago = if past.as_millis() == 0 { "now".to_owned() } else { format!("{} ago", age(past)) };
     let mut list = vec![
-        fact("what", caption::event(cast, event).text()),
+        fact("what", caption::event(names, event).text()),
         fact("when", format!("{} ({ago})", seconds(event.at, true))),
         who("where", event.place),
     ];
@@ -99,8 +100,8 @@ fn about(cast: Cast<'_>, event: &Event) -> Vec<Fact> {
         });
     }
     if let Some((sending, to, frame)) = match &event.kind {
-        EventKind::Arrived { sent, .. } | EventKind::Dropped { sent, .. } => cast.sent(*sent),
-        EventKind::Sent { .. } => cast.sent(event.id),
+        EventKind::Arrived { sent, .. } | EventKind::Dropped { sent, .. } => names.sent(*sent),
+        EventKind::Sent { .. } => names.sent(event.id),
         _ => None,
     } {
         if sending.id != event.id {

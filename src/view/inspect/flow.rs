@@ -8,7 +8,7 @@ use crate::nats::api::to_json_text;
 use crate::nats::json::to_value;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, count, escaped, grouped};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::model::{Fact, Inspection, Row, Section, Tab};
 use crate::view::query::flow::Flow;
@@ -20,19 +20,19 @@ use super::parts::{DATA, badge, fact, fact_of, facts, json, one_line, row, stat,
 const NOT_REPLICATED: &str = "Only messages are copied, not deletes: what is removed at the origin \
      stays here.";
 
-pub(super) fn inspect(cast: Cast<'_>, entity: &Entity) -> Option<Inspection> {
-    let flow = Flow::find(cast.world(), entity)?;
+pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
+    let flow = Flow::find(names.world(), entity)?;
     let mut badges =
         vec![badge(flow.word(), Token::Mirror), badge(flow.state.word(), flow.state.tone())];
     badges.extend(flow.takes().map(|takes| badge(takes, Token::Muted)));
     let mut first = vec![Section::Note(flow.state.means().to_owned())];
-    first.push(facts("", about(cast, &flow)));
+    first.push(facts("", about(names, &flow)));
     first.extend(transforms(&flow));
-    first.push(facts("Internal consumer at the origin", consumer(cast, &flow)));
-    first.push(kept(cast, &flow));
-    first.extend(companions(cast, &flow));
+    first.push(facts("Internal consumer at the origin", consumer(names, &flow)));
+    first.push(kept(names, &flow));
+    first.extend(companions(names, &flow));
     let mut tabs = vec![Tab { name: "Status", sections: first }];
-    tabs.extend(api(cast, &flow));
+    tabs.extend(api(names, &flow));
     let copied = flow.view.map_or_else(|| "–".to_owned(), |view| grouped(view.seq));
     let said = flow.view.map_or_else(|| "–".to_owned(), |view| grouped(view.sourcing.lag()));
     Some(Inspection {
@@ -41,9 +41,9 @@ pub(super) fn inspect(cast: Cast<'_>, entity: &Entity) -> Option<Inspection> {
         title: format!("{} → {}", flow.source.name, flow.stream),
         place: match flow.origin_cluster {
             Some(origin) if origin != flow.cluster => {
-                format!("from {} to {}", cast.cluster(origin), cast.cluster(flow.cluster))
+                format!("from {} to {}", names.cluster(origin), names.cluster(flow.cluster))
             }
-            _ => format!("in {}", cast.cluster(flow.cluster)),
+            _ => format!("in {}", names.cluster(flow.cluster)),
         },
         badges,
         shown_as: None,
@@ -61,24 +61,24 @@ pub(super) fn inspect(cast: Cast<'_>, entity: &Entity) -> Option<Inspection> {
 
 /// Returns all flows between the same two clusters: if the clusters are summaries, one line stands for them
 /// all.
-fn companions(cast: Cast<'_>, flow: &Flow<'_>) -> Option<Section> {
+fn companions(names: Names<'_>, flow: &Flow<'_>) -> Option<Section> {
     let ends = |flow: &Flow<'_>| {
         let origin = flow.origin_cluster?;
         (origin != flow.cluster).then_some((origin.min(flow.cluster), origin.max(flow.cluster)))
     };
     let (a, b) = ends(flow)?;
-    let all = Flow::all(cast.world());
+    let all = Flow::all(names.world());
     let rows = all.iter().filter(|other| ends(other) == Some((a, b))).map(|other| Row {
         entity: Some(other.entity()),
         tone: Some(other.state.tone()),
         ..row(vec![
             format!("{} → {}", other.source.name, other.stream),
-            cast.cluster(other.cluster).to_owned(),
+            names.cluster(other.cluster).to_owned(),
             other.state.word().to_owned(),
         ])
     });
     let rows: Vec<Row> = rows.collect();
-    let (a, b) = (cast.cluster(a), cast.cluster(b));
+    let (a, b) = (names.cluster(a), names.cluster(b));
     let title = format!("{} copied between {a} and {b}", count(rows.len() as u64, "stream"));
     (rows.len() > 1).then(|| table(&title, vec!["Streams", "To", "Status"], rows, ""))
 }
@@ -88,7 +88,7 @@ pub(super) fn heard(flow: &Flow<'_>) -> String {
     flow.silent.map_or_else(|| "never".to_owned(), age)
 }
 
-fn about(cast: Cast<'_>, flow: &Flow<'_>) -> Vec<Fact> {
+fn about(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
     let origin = flow.origin();
     let stream = Entity::Stream { cluster: flow.cluster, name: Arc::clone(flow.stream) };
     let mut list = vec![
@@ -99,7 +99,7 @@ fn about(cast: Cast<'_>, flow: &Flow<'_>) -> Vec<Fact> {
         fact_of(flow.word(), flow.stream, stream),
     ];
     if let Some(view) = &flow.view {
-        list.push(fact_of("copied by", cast.name(view.server), cast.entity(view.server)));
+        list.push(fact_of("copied by", names.name(view.server), names.entity(view.server)));
     }
     list.push(fact(
         "copies",
@@ -137,11 +137,11 @@ fn transforms(flow: &Flow<'_>) -> Option<Section> {
 }
 
 /// Describes the internal consumer at the origin, which is visible only here.
-fn consumer(cast: Cast<'_>, flow: &Flow<'_>) -> Vec<Fact> {
+fn consumer(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
     let Some(view) = &flow.view else {
         return vec![fact("consumer", "none: the stream has no leader")];
     };
-    let now = cast.world().now();
+    let now = names.world().now();
     let mut list = Vec::new();
     match view.sourcing.phase() {
         Phase::Following { consumer, deliver, check_at } => {
@@ -157,7 +157,7 @@ fn consumer(cast: Cast<'_>, flow: &Flow<'_>) -> Vec<Fact> {
             list.push(fact("delivers to", deliver));
             list.extend(
                 view.origin_server
-                    .map(|server| fact_of("on server", cast.name(server), cast.entity(server))),
+                    .map(|server| fact_of("on server", names.name(server), names.entity(server))),
             );
             list.push(fact("next check in", age(check_at.since(now))));
         }
@@ -180,8 +180,8 @@ fn consumer(cast: Cast<'_>, flow: &Flow<'_>) -> Vec<Fact> {
 }
 
 /// Returns the messages that the origin has removed and the stream still has.
-pub(super) fn kept(cast: Cast<'_>, flow: &Flow<'_>) -> Section {
-    let kept = flow.kept(&cast.world().streams());
+pub(super) fn kept(names: Names<'_>, flow: &Flow<'_>) -> Section {
+    let kept = flow.kept(&names.world().streams());
     if kept.is_empty() {
         return Section::Note(NOT_REPLICATED.to_owned());
     }
@@ -204,9 +204,9 @@ pub(super) fn kept(cast: Cast<'_>, flow: &Flow<'_>) -> Section {
 }
 
 /// Returns the flow's part of the answer to `STREAM.INFO`.
-fn api(cast: Cast<'_>, flow: &Flow<'_>) -> Option<Tab> {
+fn api(names: Names<'_>, flow: &Flow<'_>) -> Option<Tab> {
     let view = flow.view.as_ref()?;
-    let info = view.sourcing.info(cast.world().now(), view.seq);
+    let info = view.sourcing.info(names.world().now(), view.seq);
     let title = format!("part of the answer to STREAM.INFO.{}", flow.stream);
     Some(Tab { name: "API", sections: vec![json(&title, &to_json_text(&info))] })
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::view::base::entity::Entity;
 use crate::view::base::format::count;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::model::{Row, Section};
 use crate::view::query::bucket::Watcher;
@@ -16,7 +16,7 @@ use super::parts::{row, table};
 /// Returns the contents, another section, the watchers, and a note with the number of older messages that
 /// were not searched.
 pub(super) fn sections(
-    cast: Cast<'_>,
+    names: Names<'_>,
     view: &StreamView<'_>,
     holdings: Section,
     more: Option<Section>,
@@ -24,7 +24,7 @@ pub(super) fn sections(
 ) -> Vec<Section> {
     let mut sections = vec![holdings];
     sections.extend(more);
-    sections.push(watchers(cast, view));
+    sections.push(watchers(names, view));
     if left_out > 0 {
         let text = format!("Not searched: {}.", count(left_out, "older message"));
         sections.push(Section::Note(text));
@@ -32,16 +32,16 @@ pub(super) fn sections(
     sections
 }
 
-fn watchers(cast: Cast<'_>, view: &StreamView<'_>) -> Section {
-    let consumers = cast.world().consumers_of(view.cluster, view.name);
+fn watchers(names: Names<'_>, view: &StreamView<'_>) -> Section {
+    let consumers = names.world().consumers_of(view.cluster, view.name);
     let rows = consumers.iter().filter_map(|consumer| {
-        let watcher = Watcher::of(cast, consumer)?;
+        let watcher = Watcher::of(names, consumer)?;
         let entity = Entity::Consumer {
             cluster: view.cluster,
             stream: Arc::clone(view.name),
             name: Arc::clone(consumer.name),
         };
-        let who = watcher.app.map_or_else(|| "no subscriber".to_owned(), |app| cast.name(app));
+        let who = watcher.app.map_or_else(|| "no subscriber".to_owned(), |app| names.name(app));
         let cells = vec![who, watcher.what, consumer.name.to_string()];
         Some(Row { entity: Some(entity), tone: Some(Token::Deliver), ..row(cells) })
     });

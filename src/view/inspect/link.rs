@@ -3,19 +3,19 @@
 use crate::kernel::{EventKind, ProcId, Time};
 use crate::view::base::entity::Entity;
 use crate::view::base::format::loss;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::base::traffic_class::Class;
 use crate::view::caption;
-use crate::view::model::Property;
+use crate::view::model::LinkProperty;
 use crate::view::model::{Action, ActionKind, Inspection, Row, Section, Tab};
 use crate::world::Input;
 use crate::world::faults::{BLOCK, CUT};
 
 use super::parts::{badge, fact, fact_of, facts, row, stat, table};
 
-pub(super) fn inspect(cast: Cast<'_>, a: ProcId, b: ProcId) -> Option<Inspection> {
-    let world = cast.world();
+pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspection> {
+    let world = names.world();
     let link = world.sim().link(a, b)?;
     let (low, high) = (a.min(b), a.max(b));
     let spec = link.spec;
@@ -25,19 +25,19 @@ pub(super) fn inspect(cast: Cast<'_>, a: ProcId, b: ProcId) -> Option<Inspection
             (_, true) => "blocked: packets are dropped silently",
             _ => "open",
         };
-        fact(&format!("{} to {}", cast.name(from), cast.name(to)), state)
+        fact(&format!("{} to {}", names.name(from), names.name(to)), state)
     };
     let mut list = vec![
-        fact_of("one end", cast.name(low), cast.entity(low)),
-        fact_of("other end", cast.name(high), cast.entity(high)),
+        fact_of("one end", names.name(low), names.entity(low)),
+        fact_of("other end", names.name(high), names.entity(high)),
         fact("latency", spec.latency),
-        fact("jitter", Property::Jitter.text(&spec)),
+        fact("jitter", LinkProperty::Jitter.text(&spec)),
         fact("loss", loss(&spec)),
-        fact("bandwidth", Property::Bandwidth.text(&spec)),
+        fact("bandwidth", LinkProperty::Bandwidth.text(&spec)),
         way(low, high, link.blocked[0]),
         way(high, low, link.blocked[1]),
     ];
-    let flights = flights(cast, low, high);
+    let flights = flights(names, low, high);
     let mut badges = Vec::new();
     if link.cut {
         badges.push(badge("cut", Token::Fault));
@@ -70,7 +70,7 @@ pub(super) fn inspect(cast: Cast<'_>, a: ProcId, b: ProcId) -> Option<Inspection
     Some(Inspection {
         entity: Entity::link(a, b),
         kind: "link",
-        title: format!("{} – {}", cast.name(low), cast.name(high)),
+        title: format!("{} – {}", names.name(low), names.name(high)),
         place: String::new(),
         badges,
         shown_as: None,
@@ -97,21 +97,21 @@ pub(super) fn inspect(cast: Cast<'_>, a: ProcId, b: ProcId) -> Option<Inspection
     })
 }
 
-fn flights(cast: Cast<'_>, a: ProcId, b: ProcId) -> Vec<Row> {
-    let now = cast.world().now();
-    let flights = cast.world().sim().in_flight().into_iter().filter_map(|(sent, arrives)| {
-        let event = cast.event(sent)?;
+fn flights(names: Names<'_>, a: ProcId, b: ProcId) -> Vec<Row> {
+    let now = names.world().now();
+    let flights = names.world().sim().in_flight().into_iter().filter_map(|(sent, arrives)| {
+        let event = names.event(sent)?;
         let EventKind::Sent { to, .. } = event.kind else { return None };
         if (event.place.min(to), event.place.max(to)) != (a, b) {
             return None;
         }
-        let class = Class::of(cast.trace(), event)?;
+        let class = Class::of(names.trace(), event)?;
         Some(Row {
             entity: Some(Entity::Event(sent)),
             tone: Some(class.token()),
             ..row(vec![
                 class.label().to_owned(),
-                caption::event(cast, event).text(),
+                caption::event(names, event).text(),
                 match arrives {
                     Time::MAX => "when the link is healed".to_owned(),
                     at => at.since(now).to_string(),

@@ -7,7 +7,7 @@ use crate::nats::time::rfc3339;
 use crate::view::actions::buttons::delete_action;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, escaped, size};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::model::{Inspection, Section, Tab};
 use crate::view::query::bucket as told;
@@ -17,12 +17,12 @@ use crate::world::bucket::{Place, Revision};
 use super::parts::{badge, fact, fact_of, facts, row, stat, table};
 
 pub(super) fn inspect(
-    cast: Cast<'_>,
+    names: Names<'_>,
     cluster: usize,
     stream: &Arc<str>,
     seq: u64,
 ) -> Option<Inspection> {
-    let world = cast.world();
+    let world = names.world();
     let view = world.stream(cluster, stream)?;
     let best = view.best()?;
     let stored = stream_content::get(best.stream, seq);
@@ -80,8 +80,8 @@ pub(super) fn inspect(
                 if stream_content::is_damaged(replica.stream, seq) { "damaged" } else { "yes" };
             let yet = if stream_content::last_seq(replica.stream) < seq { "not yet" } else { "no" };
             let mut row =
-                row(vec![cast.name(replica.server), if there { has } else { yet }.to_owned()]);
-            row.entity = Some(cast.entity(replica.server));
+                row(vec![names.name(replica.server), if there { has } else { yet }.to_owned()]);
+            row.entity = Some(names.entity(replica.server));
             row
         })
         .collect();
@@ -95,7 +95,7 @@ pub(super) fn inspect(
         entity: Entity::Message { cluster, stream: Arc::clone(stream), seq },
         kind: "message",
         title: format!("{stream} {seq}"),
-        place: format!("in {}", cast.cluster(cluster)),
+        place: format!("in {}", names.cluster(cluster)),
         badges,
         shown_as: None,
         stats: vec![

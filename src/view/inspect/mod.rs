@@ -23,7 +23,7 @@ use crate::world::World;
 
 use super::actions::faults::words;
 use super::base::entity::Entity;
-use super::base::names::Cast;
+use super::base::names::Names;
 use super::base::palette::Token;
 use super::model::{Inspection, Section};
 
@@ -38,28 +38,28 @@ pub fn inspect(
     rows: usize,
     plain: &[Entity],
 ) -> Option<Inspection> {
-    let cast = Cast::new(world);
+    let names = Names::new(world);
     match entity {
-        Entity::Cluster(cluster) => cluster::inspect(cast, *cluster),
-        Entity::Server(process) => ailing(world, *process, server::inspect(cast, *process)),
-        Entity::App(process) => ailing(world, *process, app::inspect(cast, *process)),
+        Entity::Cluster(cluster) => cluster::inspect(names, *cluster),
+        Entity::Server(process) => ailing(world, *process, server::inspect(names, *process)),
+        Entity::App(process) => ailing(world, *process, app::inspect(names, *process)),
         Entity::Stream { cluster, name } => {
-            stream::inspect(cast, *cluster, name, rows, plain.contains(entity))
+            stream::inspect(names, *cluster, name, rows, plain.contains(entity))
         }
-        Entity::Message { cluster, stream, seq } => message::inspect(cast, *cluster, stream, *seq),
+        Entity::Message { cluster, stream, seq } => message::inspect(names, *cluster, stream, *seq),
         Entity::Consumer { cluster, stream, name } => {
-            consumer::inspect(cast, *cluster, stream, name, rows)
+            consumer::inspect(names, *cluster, stream, name, rows)
         }
-        Entity::Flow { .. } => flow::inspect(cast, entity),
-        Entity::Link(a, b) => link::inspect(cast, *a, *b),
-        Entity::Event(event) => event::inspect(cast, *event),
+        Entity::Flow { .. } => flow::inspect(names, entity),
+        Entity::Link(a, b) => link::inspect(names, *a, *b),
+        Entity::Event(event) => event::inspect(names, *event),
     }
 }
 
 /// Adds a process's faults as badges.
 fn ailing(world: &World, process: ProcId, inspection: Option<Inspection>) -> Option<Inspection> {
     let mut inspection = inspection?;
-    for text in words(Cast::new(world), &world.faults(), process) {
+    for text in words(Names::new(world), &world.faults(), process) {
         // There is a badge for its state already.
         if !inspection.badges.iter().any(|badge| badge.text == text) {
             inspection.badges.push(parts::badge(text, Token::Fault));
@@ -107,7 +107,7 @@ fn mark_section(section: &mut Section, old: &Section) {
                 });
             }
         }
-        (Section::Holdings { rows, .. }, Section::Holdings { rows: old, .. }) => {
+        (Section::Entries { rows, .. }, Section::Entries { rows: old, .. }) => {
             for row in rows {
                 let same = old.iter().find(|old| old.name == row.name);
                 row.changed = same.is_none_or(|old| old.cells != row.cells);

@@ -2,9 +2,9 @@
 
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, count, size};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
-use crate::view::model::{CellKind, Fact, Holding, HoldingCell, Section, Stat};
+use crate::view::model::{CellKind, EntryCell, Fact, Section, Stat, StoredEntry};
 use crate::view::query::bucket as told;
 use crate::view::query::stream_content::{self, Stream};
 use crate::world::bucket::{Object, ObjectStore, Upload};
@@ -29,33 +29,33 @@ pub(super) fn stats(stream: &Stream) -> Vec<Stat> {
 }
 
 pub(super) fn sections(
-    cast: Cast<'_>,
+    names: Names<'_>,
     view: &StreamView<'_>,
     best: &Replica<'_>,
     most: usize,
 ) -> Vec<Section> {
     let store = ObjectStore::of(best.stream);
-    let objects = store.objects.iter().map(|object| holding(cast, view, object));
-    let orphans = store.orphans.iter().map(|upload| orphan(cast, view, upload));
+    let objects = store.objects.iter().map(|object| holding(names, view, object));
+    let orphans = store.orphans.iter().map(|upload| orphan(names, view, upload));
     let all = store.objects.len() + store.orphans.len();
-    let holdings = Section::Holdings {
+    let holdings = Section::Entries {
         objects: true,
         rows: objects.chain(orphans).take(most).collect(),
         more: all.saturating_sub(most),
         empty: "No objects. To add one, press Put object.",
     };
-    held::sections(cast, view, holdings, None, store.left_out)
+    held::sections(names, view, holdings, None, store.left_out)
 }
 
-fn holding(cast: Cast<'_>, view: &StreamView<'_>, object: &Object) -> Holding {
-    let now = cast.world().now();
+fn holding(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> StoredEntry {
+    let now = names.world().now();
     let mut cells = chunk_cells(view, &object.name, &object.chunks, CellKind::Live);
     let (kind, text, what) = match object.info.deleted {
         true => (CellKind::Tombstone, "DEL", "the meta message that marks it as deleted"),
         false => (CellKind::Old, "meta", "the meta message that describes it"),
     };
     let seq = object.meta.seq;
-    cells.push(HoldingCell {
+    cells.push(EntryCell {
         entity: held::message(view, seq),
         text: format!("{text} {seq}"),
         kind,
@@ -82,7 +82,7 @@ fn holding(cast: Cast<'_>, view: &StreamView<'_>, object: &Object) -> Holding {
     for (name, value) in info.metadata.iter() {
         facts.push(fact(name, value));
     }
-    Holding {
+    StoredEntry {
         age: Some(age(now.since(object.meta.at))),
         name: object.name.clone(),
         state: match (info.deleted, info.link()) {
@@ -94,27 +94,27 @@ fn holding(cast: Cast<'_>, view: &StreamView<'_>, object: &Object) -> Holding {
             }
             _ => None,
         },
-        copies: copies(cast, view, &cells),
+        copies: copies(names, view, &cells),
         left_out: object.chunks.len().saturating_sub(CHUNKS),
         cells,
         facts,
-        ..Holding::default()
+        ..StoredEntry::default()
     }
 }
 
-fn orphan(cast: Cast<'_>, view: &StreamView<'_>, upload: &Upload) -> Holding {
+fn orphan(names: Names<'_>, view: &StreamView<'_>, upload: &Upload) -> StoredEntry {
     let cells = chunk_cells(view, "no meta message", &upload.chunks, CellKind::Orphan);
     let what = "An upload that is in progress or was interrupted. No object lists these chunks. If it was \
                 interrupted, delete them one by one.";
-    Holding {
+    StoredEntry {
         name: "no meta message".to_owned(),
         state: Some(badge("orphaned", Token::Fault)),
         value: Some(what.to_owned()),
-        copies: copies(cast, view, &cells),
+        copies: copies(names, view, &cells),
         left_out: upload.chunks.len().saturating_sub(CHUNKS),
         cells,
         facts: vec![fact("size", size(upload.bytes)), fact("upload", &upload.nuid)],
-        ..Holding::default()
+        ..StoredEntry::default()
     }
 }
 
@@ -123,8 +123,8 @@ fn chunk_cells(
     name: &str,
     chunks: &[u64],
     kind: CellKind,
-) -> Vec<HoldingCell> {
-    let cell = |(n, seq): (usize, &u64)| HoldingCell {
+) -> Vec<EntryCell> {
+    let cell = |(n, seq): (usize, &u64)| EntryCell {
         entity: held::message(view, *seq),
         text: seq.to_string(),
         kind,
@@ -135,19 +135,19 @@ fn chunk_cells(
 
 /// Returns for each server which of the messages it has; nothing for a stream with a single replica.
 fn copies(
-    cast: Cast<'_>,
+    names: Names<'_>,
     view: &StreamView<'_>,
-    cells: &[HoldingCell],
+    cells: &[EntryCell],
 ) -> Vec<(String, Vec<bool>)> {
     if view.replicas.len() < 2 {
         return Vec::new();
     }
-    let has = |replica: &Replica<'_>, cell: &HoldingCell| match &cell.entity {
+    let has = |replica: &Replica<'_>, cell: &EntryCell| match &cell.entity {
         Entity::Message { seq, .. } => stream_content::get(replica.stream, *seq).is_some(),
         _ => false,
     };
     let row = |replica: &Replica<'_>| {
-        (cast.name(replica.server), cells.iter().map(|cell| has(replica, cell)).collect())
+        (names.name(replica.server), cells.iter().map(|cell| has(replica, cell)).collect())
     };
     view.replicas.iter().map(row).collect()
 }

@@ -1,7 +1,7 @@
 //! A stream's mirror or sources, and the streams that mirror or source it, with their internal consumers.
 
 use crate::view::base::format::grouped;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::model::{Row, Section};
 use crate::view::query::flow::Flow;
 use crate::world::StreamView;
@@ -11,8 +11,8 @@ use super::parts::{row, table};
 
 /// Returns the progress of a stream's mirror or sources, and that of the streams that copy from it. Empty
 /// tables are left out.
-pub(super) fn sections(cast: Cast<'_>, view: &StreamView<'_>) -> Vec<Section> {
-    let all = Flow::all(cast.world());
+pub(super) fn sections(names: Names<'_>, view: &StreamView<'_>) -> Vec<Section> {
+    let all = Flow::all(names.world());
     let into = |flow: &&Flow<'_>| (flow.cluster, flow.stream) == (view.cluster, view.name);
     let out = |flow: &&Flow<'_>| {
         flow.origin_cluster == Some(view.cluster) && *flow.source.name == **view.name
@@ -34,11 +34,11 @@ pub(super) fn sections(cast: Cast<'_>, view: &StreamView<'_>) -> Vec<Section> {
         ];
         let rows = into.iter().map(|flow| origin(flow)).collect();
         sections.push(table(title, columns, rows, ""));
-        sections.extend(into.iter().map(|flow| kept(cast, flow)).take(1));
+        sections.extend(into.iter().map(|flow| kept(names, flow)).take(1));
     }
     if !out.is_empty() {
         let columns = vec!["Stream", "Status", "Internal consumer"];
-        let rows = out.iter().map(|flow| follower(cast, flow)).collect();
+        let rows = out.iter().map(|flow| follower(names, flow)).collect();
         sections.push(table("Mirrors and sources", columns, rows, ""));
     }
     sections
@@ -46,8 +46,8 @@ pub(super) fn sections(cast: Cast<'_>, view: &StreamView<'_>) -> Vec<Section> {
 
 /// Returns the time since a stream last heard from its origin, from the most silent one if it has several;
 /// none if it copies from nowhere.
-pub(super) fn last_heard(cast: Cast<'_>, view: &StreamView<'_>) -> Option<String> {
-    let into = Flow::among(cast.world(), std::slice::from_ref(view));
+pub(super) fn last_heard(names: Names<'_>, view: &StreamView<'_>) -> Option<String> {
+    let into = Flow::among(names.world(), std::slice::from_ref(view));
     // Never is longer than any time.
     let longest = into.iter().max_by_key(|flow| flow.silent.map_or(u64::MAX, |silent| silent.0));
     longest.map(heard)
@@ -76,12 +76,12 @@ fn consumer(flow: &Flow<'_>) -> String {
     consumer.map_or_else(|| "none".to_owned(), ToString::to_string)
 }
 
-fn follower(cast: Cast<'_>, flow: &Flow<'_>) -> Row {
+fn follower(names: Names<'_>, flow: &Flow<'_>) -> Row {
     // With its cluster, as servers are called, if that is another one.
     let name = if flow.origin_cluster == Some(flow.cluster) {
         flow.stream.to_string()
     } else {
-        format!("{} {}", cast.cluster(flow.cluster), flow.stream)
+        format!("{} {}", names.cluster(flow.cluster), flow.stream)
     };
     Row {
         entity: Some(flow.entity()),

@@ -6,7 +6,7 @@ use crate::kernel::{ProcId, Span, Time};
 use crate::server::Server;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{brief, grouped};
-use crate::view::base::names::{Cast, GroupOf};
+use crate::view::base::names::{GroupOf, Names};
 use crate::view::base::palette::Token;
 use crate::view::model::{Inspection, Row, Section, Tab};
 use crate::view::query::stream_content;
@@ -15,8 +15,8 @@ use super::parts::{
     badge, fact, fact_of, facts, peer, process_actions, role, row, stat, state_badge, table,
 };
 
-pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
-    let world = cast.world();
+pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
+    let world = names.world();
     let server = world.server(process)?;
     let state = world.sim().state(process);
     let cluster = world.cluster_of(process).unwrap_or(0);
@@ -27,13 +27,13 @@ pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
     }
     let leads = server.streams().filter(|(_, hosted)| hosted.leading).count();
     let clients = server.router().clients().len();
-    let mut connections = vec![connections(cast, server), routes(cast, server, process)];
-    connections.extend(leafs(cast, server, process));
+    let mut connections = vec![connections(names, server), routes(names, server, process)];
+    connections.extend(leafs(names, server, process));
     Some(Inspection {
         entity: Entity::Server(process),
         kind: "server",
         title: world.short_name(process).to_owned(),
-        place: format!("in {}", cast.cluster(cluster)),
+        place: format!("in {}", names.cluster(cluster)),
         badges,
         shown_as: None,
         stats: vec![
@@ -45,9 +45,9 @@ pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
         tabs: vec![
             Tab {
                 name: "State",
-                sections: vec![about(cast, server), streams(cast, server, cluster)],
+                sections: vec![about(names, server), streams(names, server, cluster)],
             },
-            Tab { name: "Raft", sections: vec![groups(cast, server, process)] },
+            Tab { name: "Raft", sections: vec![groups(names, server, process)] },
             Tab { name: "Connections", sections: connections },
             Tab { name: "Interest", sections: vec![interest(server)] },
         ],
@@ -56,7 +56,7 @@ pub(super) fn inspect(cast: Cast<'_>, process: ProcId) -> Option<Inspection> {
     })
 }
 
-fn about(cast: Cast<'_>, server: &Server) -> Section {
+fn about(names: Names<'_>, server: &Server) -> Section {
     let mut list = vec![
         fact("name", &server.config().name),
         fact("id", server.router().id()),
@@ -66,13 +66,13 @@ fn about(cast: Cast<'_>, server: &Server) -> Section {
     match server.meta() {
         Some(meta) => list.push(match meta.leader() {
             Some(leader) => {
-                fact_of("meta leader", cast.name(peer(leader)), cast.entity(peer(leader)))
+                fact_of("meta leader", names.name(peer(leader)), names.entity(peer(leader)))
             }
             None => fact("meta leader", "unknown"),
         }),
         None => list.push(fact("meta group", "none: a single server needs none")),
     }
-    let now = cast.world().now();
+    let now = names.world().now();
     let disk = server.disk_latency();
     list.push(fact(
         "disk write takes",
@@ -97,8 +97,8 @@ fn about(cast: Cast<'_>, server: &Server) -> Section {
     facts("", list)
 }
 
-fn streams(cast: Cast<'_>, server: &Server, cluster: usize) -> Section {
-    let now = cast.world().now();
+fn streams(names: Names<'_>, server: &Server, cluster: usize) -> Section {
+    let now = names.world().now();
     let rows = server.streams().map(|(name, hosted)| {
         let state = stream_content::state(&hosted.stream);
         Row {
@@ -121,10 +121,10 @@ fn streams(cast: Cast<'_>, server: &Server, cluster: usize) -> Section {
     )
 }
 
-fn groups(cast: Cast<'_>, server: &Server, process: ProcId) -> Section {
-    let state = cast.world().sim().state(process);
+fn groups(names: Names<'_>, server: &Server, process: ProcId) -> Section {
+    let state = names.world().sim().state(process);
     let rows = server.groups().map(|(name, raft)| {
-        let of = match cast.group(name, process) {
+        let of = match names.group(name, process) {
             GroupOf::Meta => "meta".to_owned(),
             GroupOf::Stream { name, .. } => name.to_string(),
             GroupOf::Consumer { stream, name, .. } => format!("{stream} > {name}"),
@@ -136,7 +136,7 @@ fn groups(cast: Cast<'_>, server: &Server, process: ProcId) -> Section {
                 of,
                 role(raft, state).to_owned(),
                 raft.term().to_string(),
-                raft.leader().map_or_else(|| "–".to_owned(), |id| cast.name(peer(id))),
+                raft.leader().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
                 match raft.first_index() {
                     first if first > raft.last_index() => "–".to_owned(),
                     first => format!("{first}–{}", raft.last_index()),
@@ -154,12 +154,12 @@ fn groups(cast: Cast<'_>, server: &Server, process: ProcId) -> Section {
     )
 }
 
-fn connections(cast: Cast<'_>, server: &Server) -> Section {
+fn connections(names: Names<'_>, server: &Server) -> Section {
     let rows = server.router().clients().values().map(|client| Row {
-        entity: Some(cast.entity(client.peer)),
+        entity: Some(names.entity(client.peer)),
         ..row(vec![
             client.id.to_string(),
-            client.options.name.clone().unwrap_or_else(|| cast.name(client.peer)),
+            client.options.name.clone().unwrap_or_else(|| names.name(client.peer)),
             client.subs.values().map(|sub| sub.subject.to_string()).collect::<Vec<_>>().join(", "),
             client.subs.values().map(|sub| sub.delivered).sum::<u64>().to_string(),
         ])
@@ -172,15 +172,15 @@ fn connections(cast: Cast<'_>, server: &Server) -> Section {
     )
 }
 
-fn routes(cast: Cast<'_>, server: &Server, process: ProcId) -> Section {
+fn routes(names: Names<'_>, server: &Server, process: ProcId) -> Section {
     let rows = server.router().peers().map(|other| Row {
         entity: Some(Entity::link(process, other)),
-        ..row(vec![cast.name(other)])
+        ..row(vec![names.name(other)])
     });
     table("Routes", vec!["Server"], rows.collect(), "No routes to other servers.")
 }
 
-fn leafs(cast: Cast<'_>, server: &Server, process: ProcId) -> Option<Section> {
+fn leafs(names: Names<'_>, server: &Server, process: ProcId) -> Option<Section> {
     let rows: Vec<Row> = server
         .router()
         .leafs()
@@ -189,7 +189,7 @@ fn leafs(cast: Cast<'_>, server: &Server, process: ProcId) -> Option<Section> {
             Row {
                 entity: Some(Entity::link(process, leaf.peer)),
                 ..row(vec![
-                    cast.name(leaf.peer),
+                    names.name(leaf.peer),
                     if leaf.is_spoke { "hub" } else { "leaf" }.to_owned(),
                     leaf.wanted.to_string(),
                     if denied.is_empty() { "–".to_owned() } else { denied.join(", ") },
@@ -199,7 +199,7 @@ fn leafs(cast: Cast<'_>, server: &Server, process: ProcId) -> Option<Section> {
         .collect();
     let heads = vec!["Server", "Role", "Subjects it wants", "Not sent to it"];
     let apart = "No leaf links to other clusters.";
-    let joined = !cast.world().topology().links.is_empty();
+    let joined = !names.world().topology().links.is_empty();
     joined.then(|| table("Leaf links", heads, rows, apart))
 }
 

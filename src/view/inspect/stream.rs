@@ -6,7 +6,7 @@ use crate::kernel::ProcState;
 use crate::nats::json::to_value;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, count, escaped, grouped, size};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::model::{Badge, Inspection, Row, Section, ShownAs, Tab};
 use crate::view::query::stream_content::{self, is_tombstone};
@@ -20,40 +20,40 @@ use super::parts::{
 use super::raft_log::raft_log;
 
 pub(super) fn inspect(
-    cast: Cast<'_>,
+    names: Names<'_>,
     cluster: usize,
     name: &Arc<str>,
     rows: usize,
     plain: bool,
 ) -> Option<Inspection> {
-    let view = cast.world().stream(cluster, name)?;
+    let view = names.world().stream(cluster, name)?;
     let best = view.best()?;
     let config = best.stream.config();
     let state = stream_content::state(best.stream);
     let kind = Kind::of(config);
     let shown = kind.filter(|_| !plain);
     let (name_of, mut first) = match shown {
-        Some(Kind::Bucket(_)) => ("Keys", super::bucket::sections(cast, &view, best, rows)),
-        Some(Kind::Store(_)) => ("Objects", super::objects::sections(cast, &view, best, rows)),
-        None => ("Messages", vec![messages(cast, &view, best)]),
+        Some(Kind::Bucket(_)) => ("Keys", super::bucket::sections(names, &view, best, rows)),
+        Some(Kind::Store(_)) => ("Objects", super::objects::sections(names, &view, best, rows)),
+        None => ("Messages", vec![messages(names, &view, best)]),
     };
-    first.extend(super::origins::sections(cast, &view));
-    first.push(copies(cast, &view));
+    first.extend(super::origins::sections(names, &view));
+    first.push(copies(names, &view));
     let tabs = vec![
         Tab { name: name_of, sections: first },
-        Tab { name: "Consumers", sections: vec![super::consumer::of_stream(cast, cluster, name)] },
-        Tab { name: "State", sections: vec![state_facts(cast, &view, best)] },
-        Tab { name: "Raft", sections: raft(cast, &view, rows) },
+        Tab { name: "Consumers", sections: vec![super::consumer::of_stream(names, cluster, name)] },
+        Tab { name: "State", sections: vec![state_facts(names, &view, best)] },
+        Tab { name: "Raft", sections: raft(names, &view, rows) },
         Tab { name: "Config", sections: vec![config_facts(best)] },
-        Tab { name: "API", sections: api(cast, cluster, name) },
+        Tab { name: "API", sections: api(names, cluster, name) },
     ];
     Some(Inspection {
         entity: Entity::Stream { cluster, name: Arc::clone(name) },
         kind: shown.map_or("stream", Kind::word),
         title: shown.map_or_else(|| name.to_string(), |kind| kind.name().to_owned()),
         place: match shown {
-            Some(_) => format!("in {}, stream {name}", cast.cluster(cluster)),
-            None => format!("in {}", cast.cluster(cluster)),
+            Some(_) => format!("in {}, stream {name}", names.cluster(cluster)),
+            None => format!("in {}", names.cluster(cluster)),
         },
         badges: badges(&view, best),
         shown_as: kind.map(|kind| ShownAs { words: [kind.short(), "Stream"], plain }),
@@ -64,7 +64,7 @@ pub(super) fn inspect(
                 stat("messages", grouped(state.messages)),
                 stat("sequence", format!("{}–{}", state.first_seq, state.last_seq)),
                 stat("bytes", size(state.bytes)),
-                match super::origins::last_heard(cast, &view) {
+                match super::origins::last_heard(names, &view) {
                     Some(silent) => stat("last heard", silent),
                     None => stat("subjects", grouped(state.num_subjects)),
                 },
@@ -105,8 +105,8 @@ fn most_lag(view: &StreamView<'_>) -> u64 {
 }
 
 /// Returns the newest messages, newest first.
-fn messages(cast: Cast<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Section {
-    let now = cast.world().now();
+fn messages(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Section {
+    let now = names.world().now();
     let rows: Vec<Row> = stream_content::newest(best.stream)
         .take(ROWS)
         .map(|message| Row {
@@ -144,17 +144,17 @@ fn messages(cast: Cast<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sectio
 }
 
 /// Returns the replicas with their progress.
-fn copies(cast: Cast<'_>, view: &StreamView<'_>) -> Section {
+fn copies(names: Names<'_>, view: &StreamView<'_>) -> Section {
     let leader = view.leader();
     let most = view.replicas.iter().map(|r| stream_content::last_seq(r.stream)).max().unwrap_or(0);
     let rows = view.replicas.iter().map(|replica| {
         let last = stream_content::last_seq(replica.stream);
         let leads = Some(replica.server) == leader;
         Row {
-            entity: Some(cast.entity(replica.server)),
+            entity: Some(names.entity(replica.server)),
             tone: leads.then_some(Token::Deliver),
             ..row(vec![
-                cast.name(replica.server),
+                names.name(replica.server),
                 match (replica.state, leads) {
                     (ProcState::Down, _) => "down",
                     (ProcState::Paused, _) => "paused",
@@ -174,7 +174,7 @@ fn copies(cast: Cast<'_>, view: &StreamView<'_>) -> Section {
     table("Replicas", vec!["Server", "Role", "Last", "Status"], rows.collect(), "No replicas.")
 }
 
-fn state_facts(cast: Cast<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Section {
+fn state_facts(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Section {
     let state = stream_content::state(best.stream);
     let mut list = vec![
         fact("messages", grouped(state.messages)),
@@ -185,15 +185,15 @@ fn state_facts(cast: Cast<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sec
         fact("deleted messages", grouped(state.num_deleted)),
     ];
     match view.leader() {
-        Some(leader) => list.push(fact_of("leader", cast.name(leader), cast.entity(leader))),
+        Some(leader) => list.push(fact_of("leader", names.name(leader), names.entity(leader))),
         None => list.push(fact("leader", "none: it cannot store messages")),
     }
-    list.push(fact_of("as seen on", cast.name(best.server), cast.entity(best.server)));
+    list.push(fact_of("as seen on", names.name(best.server), names.entity(best.server)));
     facts("", list)
 }
 
 /// Returns each replica's Raft state, as its own server has it.
-fn raft(cast: Cast<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
+fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
     let Some(group) = view.group else {
         return vec![Section::Note(
             "This stream has one replica, so it needs no Raft group. If its server is down, so is the \
@@ -205,26 +205,26 @@ fn raft(cast: Cast<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
     let led = view.replicas.iter().find(|replica| Some(replica.server) == leader);
     let members = view.replicas.iter().filter_map(|replica| Some((replica, replica.raft?)));
     let roles = members.clone().map(|(replica, raft)| Row {
-        entity: Some(cast.entity(replica.server)),
+        entity: Some(names.entity(replica.server)),
         tone: (Some(replica.server) == leader).then_some(Token::Deliver),
         ..row(vec![
-            cast.name(replica.server),
+            names.name(replica.server),
             role(raft, Some(replica.state)).to_owned(),
             raft.term().to_string(),
-            raft.voted_for().map_or_else(|| "–".to_owned(), |id| cast.name(peer(id))),
-            raft.leader().map_or_else(|| "–".to_owned(), |id| cast.name(peer(id))),
+            raft.voted_for().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
+            raft.leader().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
         ])
     });
     let named: Vec<_> =
-        members.clone().map(|(replica, raft)| (cast.name(replica.server), raft)).collect();
+        members.clone().map(|(replica, raft)| (names.name(replica.server), raft)).collect();
     let logs = members.map(|(replica, raft)| {
         let lead = led.and_then(|led| led.raft).filter(|_| Some(replica.server) != leader);
         let progress = lead.and_then(|lead| lead.progress(replica.server.0));
         Row {
-            entity: Some(cast.entity(replica.server)),
+            entity: Some(names.entity(replica.server)),
             tone: (Some(replica.server) == leader).then_some(Token::Deliver),
             ..row(vec![
-                cast.name(replica.server),
+                names.name(replica.server),
                 format!("{}–{}", raft.first_index(), raft.last_index()),
                 raft.commit().to_string(),
                 raft.applied().to_string(),
@@ -263,8 +263,8 @@ fn config_facts(best: &Replica<'_>) -> Section {
     settings(&to_value(&**best.stream.config()))
 }
 
-fn api(cast: Cast<'_>, cluster: usize, name: &str) -> Vec<Section> {
-    match cast.world().stream_info_json(cluster, name) {
+fn api(names: Names<'_>, cluster: usize, name: &str) -> Vec<Section> {
+    match names.world().stream_info_json(cluster, name) {
         Some(text) => vec![json(&format!("$JS.API.STREAM.INFO.{name}"), &text)],
         None => vec![Section::Note("No server can answer this request now.".to_owned())],
     }

@@ -107,7 +107,7 @@ fn a_stream_tells_what_it_was_one_hop_before() {
     let name: std::sync::Arc<str> = "ORDERS".into();
     player.command(PlayerCommand::Select(Some(Entity::Stream { cluster: 0, name })));
     let messages = |player: &mut Player| {
-        let inspection = player.frame().inspection.unwrap();
+        let inspection = player.view_model().inspection.unwrap();
         inspection.stats.iter().find(|stat| stat.name.starts_with("message")).cloned().unwrap()
     };
     let first = messages(&mut player);
@@ -162,19 +162,19 @@ fn a_consumer_is_seen_on_its_tape_and_in_its_inspection() {
     let mut player = with_consumer();
     let entity = Entity::Consumer { cluster: 0, stream: "ORDERS".into(), name: "work".into() };
     player.command(PlayerCommand::Select(Some(entity)));
-    let frame = player.frame();
-    let tape = &frame.stage.tapes[0];
+    let model = player.view_model();
+    let tape = &model.stage.tapes[0];
     let mark = &tape.consumers[0];
     assert!(mark.selected && mark.led && !mark.paused);
     assert!(mark.a11y.contains("1 ack pending"), "{}", mark.a11y);
     // One message is acknowledged, one waits for its ack, the caret is at the third.
     assert!(mark.floor.is_some_and(|floor| floor.right() == tape.cells[0].rect.right()));
     assert!(mark.at.x > tape.cells[1].rect.x && mark.at.x <= tape.cells[2].rect.x);
-    assert_eq!(frame.motion.rings.len(), 1);
-    let ring = &frame.motion.rings[0];
+    assert_eq!(model.motion.rings.len(), 1);
+    let ring = &model.motion.rings[0];
     assert_eq!(ring.rect, tape.cells[1].rect);
     assert!(ring.left > 0.9 && !ring.queued && ring.deliveries == 1, "{ring:?}");
-    let inspection = frame.inspection.unwrap();
+    let inspection = model.inspection.unwrap();
     let stats: Vec<&str> = inspection.stats.iter().map(|stat| stat.value.as_str()).collect();
     assert_eq!(stats, ["1", "1", "0", "0"]);
     let Section::Strip { cells, .. } = &inspection.tabs[0].sections[0] else { panic!("no strip") };
@@ -191,7 +191,7 @@ fn an_ack_wait_that_runs_is_something_to_come() {
         player.tick(50.0);
     }
     assert!(player.playback.timeline.hops().len() > before, "the ack wait ends by itself");
-    let ring = player.frame().motion.rings[0].clone();
+    let ring = player.view_model().motion.rings[0].clone();
     assert!(ring.queued || ring.deliveries > 1, "{ring:?}");
 }
 
@@ -261,7 +261,7 @@ fn the_largest_sequences_are_drawn_and_inspected() {
         while player.is_active() {
             player.tick(50.0);
         }
-        assert!(player.frame().stage.tapes.iter().any(|tape| tape.name.text == "END"));
+        assert!(player.view_model().stage.tapes.iter().any(|tape| tape.name.text == "END"));
         let consumer = Entity::Consumer { cluster: 0, stream: "END".into(), name: "C".into() };
         assert!(inspect(player.world(), &stream, FEW_ROWS, &[]).is_some());
         let _ = inspect(player.world(), &consumer, FEW_ROWS, &[]);

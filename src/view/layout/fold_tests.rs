@@ -13,8 +13,8 @@ fn hints((width, height): (f64, f64)) -> LayoutHints {
 }
 
 /// Returns three regions and a hub, as in the scene of the whole picture.
-fn regions() -> Places {
-    let mut places = Places::new([3, 3, 3, 1]).with_hub(Some(3));
+fn regions() -> Slots {
+    let mut places = Slots::new([3, 3, 3, 1]).with_hub(Some(3));
     let names = ["ORDERS", "TASKS", "KV_config", "OBJ_assets", "ORDERS-EU", "ORDERS-AP"];
     for cluster in 0..3 {
         for name in names {
@@ -132,7 +132,7 @@ fn one_to_eight_clusters_fold() {
         for count in 2..=8_usize {
             for open in 0..=count {
                 for hub in [None, Some(0), Some(count - 1)] {
-                    let mut places = Places::new(vec![count % 5 + 1; count]).with_hub(hub);
+                    let mut places = Slots::new(vec![count % 5 + 1; count]).with_hub(hub);
                     for cluster in 0..count {
                         for stream in 0..3 {
                             places.stream(cluster, &Arc::from(format!("S{stream}")));
@@ -153,7 +153,7 @@ fn one_to_eight_clusters_fold() {
 
 #[test]
 fn a_single_cluster_does_not_fold() {
-    let mut places = Places::new([3]);
+    let mut places = Slots::new([3]);
     places.fold(0, true);
     let layout = Layout::new(&places, hints((390.0, 240.0)));
     assert!(!layout.clusters[0].folded && layout.clusters[0].fold.is_none());

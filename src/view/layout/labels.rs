@@ -8,12 +8,12 @@ use crate::view::model::{Anchor, Label, Pill, Point, Rect, TextStyle};
 
 /// The places taken so far.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Room {
+pub(crate) struct LabelPlacer {
     bounds: Rect,
     taken: Vec<Rect>,
 }
 
-impl Room {
+impl LabelPlacer {
     /// Creates an empty room.
     pub(crate) fn new(bounds: Rect) -> Self {
         Self { bounds, taken: Vec::new() }
@@ -123,7 +123,7 @@ mod tests {
 
     #[test]
     fn a_later_label_gives_way() {
-        let mut room = Room::new(Rect::new(0.0, 0.0, 200.0, 100.0));
+        let mut room = LabelPlacer::new(Rect::new(0.0, 0.0, 200.0, 100.0));
         let at = |x| Label {
             text: "ORDERS".into(),
             at: Point::new(x, 50.0),
@@ -139,10 +139,10 @@ mod tests {
 
     #[test]
     fn a_plate_goes_where_there_is_room() {
-        let mut room = Room::new(Rect::new(0.0, 0.0, 100.0, 100.0));
+        let mut room = LabelPlacer::new(Rect::new(0.0, 0.0, 100.0, 100.0));
         let first = room.plate(Point::new(90.0, 50.0), "seq 5", Token::Text);
         assert!(first.is_some_and(|pill| pill.rect.right() < 90.0), "left of it");
-        let mut tiny = Room::new(Rect::new(0.0, 0.0, 20.0, 20.0));
+        let mut tiny = LabelPlacer::new(Rect::new(0.0, 0.0, 20.0, 20.0));
         assert!(tiny.plate(Point::new(10.0, 10.0), "orders.new", Token::Text).is_none());
     }
 

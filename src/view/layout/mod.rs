@@ -1,7 +1,7 @@
 //! The geometry of the stage, computed only from the size of the drawing area and the things to place.
 //!
 //! The picture never jumps. Panels and servers depend on the topology and the room only; streams and
-//! apps keep the places [`Places`] gave them when they were first seen, so that one more never moves
+//! apps keep the places [`Slots`] gave them when they were first seen, so that one more never moves
 //! the others. Only when a panel is full do its tapes move closer together.
 //!
 //! A cluster is drawn in full, or as a summary: its servers, streams and apps in a few rows. If not all fit
@@ -16,8 +16,8 @@ mod whole;
 use super::model::LayoutHints;
 use super::model::{Point, Rect};
 
-use places::ClusterPlaces;
-pub(crate) use places::{Places, Row, Side};
+use places::ClusterSlots;
+pub(crate) use places::{Row, Side, Slots};
 pub(crate) use whole::TAPE;
 
 /// A stage is small if it is narrower and lower than this.
@@ -69,10 +69,10 @@ pub struct ClusterLayout {
 
 impl Layout {
     /// Computes the layout.
-    pub fn new(places: &Places, hints: LayoutHints) -> Self {
+    pub fn new(places: &Slots, hints: LayoutHints) -> Self {
         let (w, h) = (hints.width.max(240.0), hints.height.max(200.0));
         let room = Rect::new(0.0, 0.0, w, h);
-        let all: Vec<&ClusterPlaces> = places.clusters.iter().collect();
+        let all: Vec<&ClusterSlots> = places.clusters.iter().collect();
         let whole = Self::around(whole::grid(&all, room, all.len() < 2), room);
         if all.len() < 2 {
             return whole;
@@ -115,7 +115,7 @@ fn pad(w: f64) -> f64 {
 /// Returns the clusters in the order of their places: that of the topology, except for a hub that is linked
 /// to all others. It stands in the middle of a single row or column, or else last, so that no link passes
 /// over another cluster.
-fn order(clusters: &[&ClusterPlaces], columns: usize) -> Vec<usize> {
+fn order(clusters: &[&ClusterSlots], columns: usize) -> Vec<usize> {
     let mut order: Vec<usize> = (0..clusters.len()).collect();
     if let Some(hub) = clusters.iter().position(|cluster| cluster.hub) {
         order.remove(hub);
@@ -140,8 +140,8 @@ fn extent(clusters: &[ClusterLayout]) -> (f64, f64) {
 }
 
 /// Places some clusters in full and some as summaries, or all as summaries. Full ones get most of the room.
-fn mixed(all: &[&ClusterPlaces], folded: &[bool], room: Rect) -> Vec<ClusterLayout> {
-    let of = |wanted: bool| -> Vec<&ClusterPlaces> {
+fn mixed(all: &[&ClusterSlots], folded: &[bool], room: Rect) -> Vec<ClusterLayout> {
+    let of = |wanted: bool| -> Vec<&ClusterSlots> {
         let both = all.iter().zip(folded);
         both.filter(|(_, folded)| **folded == wanted).map(|(cluster, _)| *cluster).collect()
     };

@@ -17,13 +17,13 @@ pub enum Side {
 
 /// The places of all streams and apps, in the order of first appearance.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Places {
-    pub(super) clusters: Vec<ClusterPlaces>,
+pub struct Slots {
+    pub(super) clusters: Vec<ClusterSlots>,
 }
 
 /// The places of a cluster.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(super) struct ClusterPlaces {
+pub(super) struct ClusterSlots {
     pub(super) servers: usize,
     pub(super) streams: Vec<Arc<str>>,
     /// The keys or objects of each stream that is shown as rows of them.
@@ -58,17 +58,17 @@ pub(super) fn rows_of(stream: &str) -> usize {
     if Kind::of_name(stream).is_some() { 2 } else { 1 }
 }
 
-impl ClusterPlaces {
+impl ClusterSlots {
     /// Returns the number of rows that all its streams need.
     pub(super) fn rows_wanted(&self) -> usize {
         self.streams.iter().map(|name| rows_of(name)).sum()
     }
 }
 
-impl Places {
+impl Slots {
     /// Creates places for clusters with these numbers of servers.
     pub fn new(servers: impl IntoIterator<Item = usize>) -> Self {
-        let cluster = |servers| ClusterPlaces { servers, ..ClusterPlaces::default() };
+        let cluster = |servers| ClusterSlots { servers, ..ClusterSlots::default() };
         Self { clusters: servers.into_iter().map(cluster).collect() }
     }
 

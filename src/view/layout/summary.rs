@@ -1,7 +1,7 @@
 //! Clusters drawn as summaries: a line with the name, small servers, the icons of apps, and a line for each
 //! stream.
 
-use super::places::ClusterPlaces;
+use super::places::ClusterSlots;
 use super::{ClusterLayout, EDGE, FOLD, Point, Rect, in_order, order, pad};
 
 /// The heights of a summary's first line, of its servers with their crowns, and of the space at its bottom.
@@ -57,20 +57,20 @@ pub(super) fn side(count: usize, room: Rect) -> f64 {
 }
 
 /// Returns the height of a strip of summaries below the full clusters.
-pub(super) fn below(clusters: &[&ClusterPlaces], room: Rect) -> f64 {
+pub(super) fn below(clusters: &[&ClusterSlots], room: Rect) -> f64 {
     let rows = clusters.len().div_ceil(columns(clusters.len(), room.w, room.h));
     rows as f64 * (LEAST + BETWEEN.0) - BETWEEN.0 + 2.0 * EDGE
 }
 
 /// Returns the height at which nothing of a summary is left out. It grows only with every other stream, so
 /// that a new one seldom moves its surroundings.
-fn natural(cluster: &ClusterPlaces) -> f64 {
+fn natural(cluster: &ClusterSlots) -> f64 {
     let rows = cluster.streams.len().max(2).next_multiple_of(2);
     HEAD + SERVERS + rows as f64 * ROW_TALL + FOOT
 }
 
 /// Places summaries beside and below each other.
-pub(super) fn grid(clusters: &[&ClusterPlaces], area: Rect) -> Vec<ClusterLayout> {
+pub(super) fn grid(clusters: &[&ClusterSlots], area: Rect) -> Vec<ClusterLayout> {
     let Rect { w, h, .. } = area;
     let columns = columns(clusters.len(), w, h);
     let (pad, gap) = (pad(w), gap(w));
@@ -109,7 +109,7 @@ pub(super) fn grid(clusters: &[&ClusterPlaces], area: Rect) -> Vec<ClusterLayout
 }
 
 /// Places the parts of a summary.
-fn place(places: &ClusterPlaces, panel: Rect) -> ClusterLayout {
+fn place(places: &ClusterSlots, panel: Rect) -> ClusterLayout {
     let streams = places.streams.len();
     let room = panel.h - HEAD - FOOT;
     let fit = |room: f64| (room / ROW_LOW) as usize;

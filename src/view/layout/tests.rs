@@ -10,8 +10,8 @@ fn hints((width, height): (f64, f64)) -> LayoutHints {
     LayoutHints { width, height, ..LayoutHints::default() }
 }
 
-fn places(servers: &[usize], streams: usize, apps: usize) -> Places {
-    let mut places = Places::new(servers.iter().copied());
+fn places(servers: &[usize], streams: usize, apps: usize) -> Slots {
+    let mut places = Slots::new(servers.iter().copied());
     for cluster in 0..servers.len() {
         for n in 0..streams {
             places.stream(cluster, &Arc::from(format!("S{n}")));
@@ -69,7 +69,7 @@ fn nothing_overlaps_and_everything_is_in_its_panel_and_in_view() {
 fn a_card_takes_two_rows_or_is_a_tape_where_there_is_no_room() {
     for size in SIZES {
         for streams in 1..=5 {
-            let mut places = Places::new([3]);
+            let mut places = Slots::new([3]);
             for n in 0..streams {
                 let name = if n % 2 == 0 { format!("KV_{n}") } else { format!("S{n}") };
                 places.stream(0, &Arc::from(name));
@@ -87,7 +87,7 @@ fn a_card_takes_two_rows_or_is_a_tape_where_there_is_no_room() {
         }
     }
     let alone = {
-        let mut places = Places::new([3]);
+        let mut places = Slots::new([3]);
         places.stream(0, &Arc::from("KV_config"));
         Layout::new(&places, hints(SIZES[0])).clusters[0].tapes[0].h
     };
@@ -155,7 +155,7 @@ fn three_streams_are_drawn_however_small_the_stage_is() {
 
 #[test]
 fn a_place_is_kept() {
-    let mut places = Places::new([3]);
+    let mut places = Slots::new([3]);
     let (a, b): (Arc<str>, Arc<str>) = ("Z".into(), "A".into());
     assert_eq!(places.stream(0, &a), Some(0));
     assert_eq!(places.stream(0, &b), Some(1));

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::places::{ClusterPlaces, Side, rows_of};
+use super::places::{ClusterSlots, Side, rows_of};
 use super::{ClusterLayout, EDGE, Point, Rect, SMALL, in_order, order, pad};
 
 /// The height of an app's pill, and of one that shows only its name.
@@ -33,7 +33,7 @@ const MOST: usize = 8;
 const MIN_PANEL: (f64, f64) = (212.0, 188.0);
 
 /// Places clusters beside and below each other. `alone` is true if there is only one cluster.
-pub(super) fn grid(clusters: &[&ClusterPlaces], area: Rect, alone: bool) -> Vec<ClusterLayout> {
+pub(super) fn grid(clusters: &[&ClusterSlots], area: Rect, alone: bool) -> Vec<ClusterLayout> {
     let Rect { w, h, .. } = area;
     let count = clusters.len().max(1);
     let columns = columns(count, w, h);
@@ -52,7 +52,7 @@ pub(super) fn grid(clusters: &[&ClusterPlaces], area: Rect, alone: bool) -> Vec<
     let mut y = area.y + EDGE;
     let mut placed = Vec::new();
     for members in order(clusters, columns).chunks(columns) {
-        let places: Vec<&ClusterPlaces> =
+        let places: Vec<&ClusterSlots> =
             members.iter().filter_map(|n| clusters.get(*n)).copied().collect();
         // If there is room, a second row of apps takes only the uppermost part of the panel, which is empty,
         // so no server and no tape moves.
@@ -110,14 +110,14 @@ fn pills(w: f64) -> (f64, usize) {
     (width, (((w + 12.0) / (width + 12.0)) as usize).max(1))
 }
 
-fn pill_rows(cluster: &ClusterPlaces, w: f64) -> usize {
+fn pill_rows(cluster: &ClusterSlots, w: f64) -> usize {
     cluster.apps.len().div_ceil(pills(w).1).max(1)
 }
 
 /// Places the parts of a cluster. `pills` are the top of its apps and their height; `kept` is the height
 /// below the panel's first line that stays free for more of them.
 fn place_cluster(
-    places: &ClusterPlaces,
+    places: &ClusterSlots,
     panel: Rect,
     pills: (f64, f64),
     kept: f64,

@@ -3,13 +3,13 @@
 use crate::console::{Change, capitalized};
 use crate::lesson::model::{ActionKind, LessonAction};
 use crate::view::caption::describe_input;
-use crate::view::model::lesson::Doing;
+use crate::view::model::lesson::ActionText;
 use crate::world::{Fault, Input};
 
 /// Describes an action to the reader; none for those they need not see.
-pub(super) fn doing(action: &LessonAction) -> Option<Doing> {
+pub(super) fn doing(action: &LessonAction) -> Option<ActionText> {
     Some(match &action.kind {
-        ActionKind::Type(line) => Doing::Typed(line.clone()),
+        ActionKind::Type(line) => ActionText::Typed(line.clone()),
         ActionKind::Input(input) | ActionKind::Change(Change::Input(input)) => given(input),
         // The text says what changes.
         ActionKind::SetKnobs { .. } | ActionKind::Await(_) => return None,
@@ -18,21 +18,23 @@ pub(super) fn doing(action: &LessonAction) -> Option<Doing> {
             given(&Input::Fault(Fault { at, ..fault.clone() }))
         }
         ActionKind::Change(Change::Dark { cluster, .. }) => {
-            Doing::Fault(format!("All servers of {cluster} crash."))
+            ActionText::Fault(format!("All servers of {cluster} crash."))
         }
-        ActionKind::Change(Change::AddApp(app)) => Doing::Said(format!("A {} is added.", app.kind)),
+        ActionKind::Change(Change::AddApp(app)) => {
+            ActionText::Said(format!("A {} is added.", app.kind))
+        }
         ActionKind::Change(Change::Link { a, b, .. }) => {
-            Doing::Said(format!("The link {a} – {b} changes."))
+            ActionText::Said(format!("The link {a} – {b} changes."))
         }
     })
 }
 
 /// Describes an input.
-fn given(input: &Input) -> Doing {
+fn given(input: &Input) -> ActionText {
     let said = sentence(&describe_input(input));
     match input {
-        Input::Fault(_) => Doing::Fault(said),
-        _ => Doing::Said(said),
+        Input::Fault(_) => ActionText::Fault(said),
+        _ => ActionText::Said(said),
     }
 }
 

@@ -106,7 +106,7 @@ impl Scene<'_> {
             }
             Part::Do(actions) => match actions.iter().filter_map(doing).collect::<Vec<_>>() {
                 none if none.is_empty() => return,
-                doings => LessonItem::Does(doings),
+                actions => LessonItem::Actions(actions),
             },
             Part::Ask(_) => match self.ask(n) {
                 Some(ask) => LessonItem::Ask(ask),

@@ -4,7 +4,7 @@ use crate::kernel::{EventId, ProcId};
 
 use super::{Caption, CaptionSpan};
 use crate::view::base::entity::Entity;
-use crate::view::base::names::{Cast, GroupOf};
+use crate::view::base::names::{GroupOf, Names};
 use crate::view::base::traffic_class::Class;
 
 /// Returns the owner of a generated inbox, whose name means nothing to people; none for other subjects.
@@ -21,11 +21,11 @@ pub fn inbox(subject: &str) -> Option<&'static str> {
 /// A sentence being built. It is passed by value with every word, so it is no larger than a pointer: that
 /// makes for much less code.
 #[derive(Debug, Clone, Default)]
-pub struct Say {
+pub struct CaptionBuilder {
     caption: Box<Caption>,
 }
 
-impl Say {
+impl CaptionBuilder {
     /// Creates an empty sentence about an event.
     pub fn about(event: EventId) -> Self {
         Self { caption: Box::new(Caption { event: Some(event), ..Caption::default() }) }
@@ -79,20 +79,20 @@ impl Say {
 
     /// Adds the name of a process.
     #[must_use]
-    pub fn who(self, cast: Cast<'_>, process: ProcId) -> Self {
-        self.entity(cast.entity(process), &cast.name(process))
+    pub fn who(self, names: Names<'_>, process: ProcId) -> Self {
+        self.entity(names.entity(process), &names.name(process))
     }
 
     /// Adds several processes: `n2`, `n2 and n3`.
     #[must_use]
-    pub fn all(mut self, cast: Cast<'_>, processes: &[ProcId]) -> Self {
+    pub fn all(mut self, names: Names<'_>, processes: &[ProcId]) -> Self {
         for (n, process) in processes.iter().enumerate() {
             let between = match n {
                 0 => "",
                 n if n + 1 == processes.len() => " and ",
                 _ => ", ",
             };
-            self = self.text(between).who(cast, *process);
+            self = self.text(between).who(names, *process);
         }
         self
     }
@@ -106,8 +106,8 @@ impl Say {
 
     /// Adds the owner of a Raft group: a stream's name, a consumer's, or "the meta group".
     #[must_use]
-    pub fn group(self, cast: Cast<'_>, group: &str, member: ProcId) -> Self {
-        match cast.group(group, member) {
+    pub fn group(self, names: Names<'_>, group: &str, member: ProcId) -> Self {
+        match names.group(group, member) {
             GroupOf::Meta => self.text("the meta group"),
             GroupOf::Stream { cluster, name } => self.stream(cluster, &name),
             GroupOf::Consumer { cluster, stream, name } => {

@@ -55,7 +55,7 @@ pub struct ViewSwitch {
 
 /// A bar that runs out.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Running {
+pub struct Countdown {
     /// The message that expires when the bar is empty.
     pub message: Entity,
     /// The whole bar.

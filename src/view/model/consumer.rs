@@ -33,7 +33,7 @@ pub struct ConsumerMark {
 
 /// A message with a pending ack: a ring around its cell that runs out.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Ring {
+pub struct AckTimer {
     /// The message.
     pub message: Entity,
     /// The cell it surrounds.

@@ -26,7 +26,7 @@ pub struct Diagram {
     /// Times along the upper edge.
     pub ticks: Vec<Tick>,
     /// Idle stretches drawn narrower than they are.
-    pub squeezes: Vec<Squeeze>,
+    pub idle_gaps: Vec<IdleGap>,
     /// The x position of the current moment. Everything to the right of it is drawn faint.
     pub cursor_x: f64,
     /// The virtual times at the left and right edge.
@@ -213,7 +213,7 @@ pub struct Tick {
 
 /// An idle stretch drawn narrower than it is.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Squeeze {
+pub struct IdleGap {
     /// Its left edge.
     pub x: f64,
     /// Its width.

@@ -9,40 +9,40 @@ use super::inspection::{Action, ActionKind};
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Faults {
     /// The active and the scheduled faults.
-    pub broken: Vec<Broken>,
+    pub active: Vec<ActiveFault>,
     /// Further actions for the selected thing: the less usual faults.
     pub more: Vec<Action>,
     /// The adjustable faults of the selected thing.
-    pub dials: Vec<Dial>,
+    pub levels: Vec<FaultLevels>,
     /// The servers and applications that can be on a side of a partition, by their names in inputs.
     pub parties: Vec<String>,
 }
 
 /// An active or scheduled fault.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Broken {
+pub struct ActiveFault {
     /// Its description in words.
     pub text: String,
     /// The thing it affects.
     pub entity: Entity,
     /// The inputs that heal it; none for a scheduled fault, which only [`Input::HealAll`] removes.
-    pub mend: Vec<Input>,
+    pub heal_inputs: Vec<Input>,
 }
 
 /// An adjustable fault: of a disk, a clock.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Dial {
+pub struct FaultLevels {
     /// The property it sets: "Its clock".
     pub name: &'static str,
     /// Its icon.
     pub kind: ActionKind,
     /// The possible values, in order, including the current one.
-    pub choices: Vec<Choice>,
+    pub choices: Vec<FaultLevel>,
 }
 
 /// A value of a dial.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Choice {
+pub struct FaultLevel {
     /// Its label, a word or two: "+1 h", "right".
     pub text: String,
     /// True if it is the current value.

@@ -6,7 +6,7 @@ use super::geometry::{Label, Rect};
 
 /// The button that folds or unfolds a cluster.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Fold {
+pub struct FoldButton {
     /// The button.
     pub rect: Rect,
     /// True if the cluster is folded into a summary.
@@ -29,7 +29,7 @@ pub enum Health {
 
 /// A stream as one line.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Line {
+pub struct StreamLine {
     /// Its newest messages: small boxes in the colours of their subjects.
     pub marks: Vec<(Rect, Token)>,
     /// The number of its messages, and of those it lacks.

@@ -118,11 +118,11 @@ pub enum Section {
         compacted: u64,
     },
     /// Keys with their revisions, or objects with their chunks.
-    Holdings {
+    Entries {
         /// True for objects, false for keys.
         objects: bool,
         /// The keys or objects.
-        rows: Vec<Holding>,
+        rows: Vec<StoredEntry>,
         /// The number of further ones; [`crate::view::PlayerCommand::MoreRows`] lists more of them.
         more: usize,
         /// The text to show if there are none.
@@ -221,7 +221,7 @@ impl LogMark {
 
 /// A key or an object, and the messages it consists of.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct Holding {
+pub struct StoredEntry {
     /// Its name.
     pub name: String,
     /// Its state if it has no value or is damaged: "deleted", "2 of 3 chunks".
@@ -231,7 +231,7 @@ pub struct Holding {
     /// The time since its last change.
     pub age: Option<String>,
     /// Its messages, oldest first.
-    pub cells: Vec<HoldingCell>,
+    pub cells: Vec<EntryCell>,
     /// The number of its messages that are left out.
     pub left_out: usize,
     /// For each server, which of those messages it has; empty for a single replica.
@@ -246,7 +246,7 @@ pub struct Holding {
 
 /// A message of a key or an object.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct HoldingCell {
+pub struct EntryCell {
     /// The message.
     pub entity: Entity,
     /// Its text: its sequence, or its operation.

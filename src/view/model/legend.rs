@@ -33,7 +33,7 @@ pub enum Sign {
     /// The arrow from stream to stream.
     Flow,
     /// A message with a corner cut off: its origin has removed it.
-    Kept,
+    Retained,
     /// A dashed outline: a message that is only in a log.
     Appended,
     /// The gap left by a removed message.
@@ -64,7 +64,7 @@ impl Sign {
         Self::Cut,
         Self::Damaged,
         Self::Flow,
-        Self::Kept,
+        Self::Retained,
         Self::Appended,
         Self::Removed,
         Self::Old,
@@ -87,7 +87,7 @@ impl Sign {
             Self::Cut => ("cut link", ""),
             Self::Flow => ("mirror or source", "copies messages to another stream"),
             Self::Damaged => ("damaged", "a server cannot read it on its disk"),
-            Self::Kept => ("kept", "removed from the stream it came from"),
+            Self::Retained => ("kept", "removed from the stream it came from"),
             Self::Appended => ("in a log", "not in the stream yet"),
             Self::Removed => ("removed", ""),
             Self::Old => ("old value or meta", "meta describes an object"),
@@ -115,7 +115,7 @@ impl Sign {
             Self::Cut => stage.links.iter().any(|link| link.state == LinkState::Cut),
             Self::Flow => !stage.flows.is_empty(),
             Self::Damaged => cell(CellKind::Damaged),
-            Self::Kept => cell(CellKind::Kept),
+            Self::Retained => cell(CellKind::Retained),
             Self::Appended => cell(CellKind::Appended),
             Self::Removed => cell(CellKind::Gap),
             Self::Old => cell(CellKind::Old),
@@ -205,7 +205,7 @@ mod tests {
     #[test]
     fn it_explains_what_is_on_the_stage() {
         let mut player = Player::new(World::new(one_order()).unwrap());
-        let legend = player.frame().stage.legend.clone();
+        let legend = player.view_model().stage.legend.clone();
         let line = legend.line(|_| true);
         for sign in [Sign::Leader, Sign::ClusterLeader, Sign::Copy] {
             let place = line.iter().position(|entry| *entry == Entry::Sign(sign));
@@ -214,10 +214,10 @@ mod tests {
         assert!(!legend.signs.contains(&Sign::Dead) && !legend.signs.contains(&Sign::Marker));
         let process = "us-east/n1".to_owned();
         player.command(PlayerCommand::Act(CRASH.at(process)));
-        assert!(player.frame().stage.legend.signs.contains(&Sign::Dead));
+        assert!(player.view_model().stage.legend.signs.contains(&Sign::Dead));
 
         let mut store = Player::new(World::new(object_store()).unwrap());
-        let legend = store.frame().stage.legend.clone();
+        let legend = store.view_model().stage.legend.clone();
         assert!(legend.signs.contains(&Sign::Orphan), "{legend:?}");
         assert!(legend.subjects.is_empty(), "chunks have the colour of their store");
     }
@@ -232,7 +232,7 @@ mod tests {
                 player.tick(16.0);
             }
         }
-        let stage = player.frame().stage;
+        let stage = player.view_model().stage;
         let cells = stage.tapes.iter().flat_map(|tape| &tape.cells);
         for cell in cells.filter(|cell| !cell.subject.is_empty()) {
             let found = stage.legend.subjects.iter().find(|(tone, _)| *tone == cell.tone);

@@ -63,7 +63,7 @@ pub struct Panels {
 
 /// The film: the few important moments of what just happened in a lesson.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct FilmView {
+pub struct HighlightsView {
     /// The moments, in order.
     pub moments: Vec<MomentView>,
     /// True while it is being shown. After that, the reader can step from moment to moment.
@@ -125,7 +125,7 @@ pub enum LessonItem {
     /// A list.
     List(Vec<Vec<WordsView>>),
     /// The lesson's own actions: console lines and sentences.
-    Does(Vec<Doing>),
+    Actions(Vec<ActionText>),
     /// A prediction.
     Ask(AskView),
     /// A task.
@@ -134,7 +134,7 @@ pub enum LessonItem {
 
 /// An action of the lesson.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Doing {
+pub enum ActionText {
     /// A line at the console.
     Typed(String),
     /// Something else, in words.

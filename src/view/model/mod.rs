@@ -1,7 +1,7 @@
 //! A frame: everything the page needs to draw one picture, as plain data. The page computes nothing.
 //!
 //! The parts that change rarely are behind `Arc` and comparable, so that the page can draw each
-//! from its own memo: [`Frame::stage`] changes when something happens, [`Frame::motion`] with every
+//! from its own memo: [`ViewModel::stage`] changes when something happens, [`ViewModel::motion`] with every
 //! frame while something moves.
 
 mod app;
@@ -29,33 +29,33 @@ use crate::kernel::{EventId, Time};
 
 use super::base::entity::Entity;
 use super::base::traffic_class::Class;
-use lesson::{FilmView, LessonView};
+use lesson::{HighlightsView, LessonView};
 
 pub use app::{AppButton, AppIcon, AppPill, WorkRing};
-pub use card::{Card, CardRow, Expiry, Running, ViewSwitch};
-pub use consumer::{ConsumerMark, Ring};
+pub use card::{Card, CardRow, Countdown, Expiry, ViewSwitch};
+pub use consumer::{AckTimer, ConsumerMark};
 pub use diagram::{
-    Arrow, ArrowState, Diagram, FoldHead, Lane, LaneKind, Mark, MarkKind, Squeeze, Tick,
+    Arrow, ArrowState, Diagram, FoldHead, IdleGap, Lane, LaneKind, Mark, MarkKind, Tick,
 };
-pub use faults::{Broken, Choice, Dial, Faults};
+pub use faults::{ActiveFault, FaultLevel, FaultLevels, Faults};
 pub use flow::FlowLine;
-pub use fold::{Fold, Health, Line};
+pub use fold::{FoldButton, Health, StreamLine};
 pub use geometry::{Anchor, Label, LayoutHints, Pill, Point, Rect, TextStyle};
 pub use inspection::{
-    Action, ActionKind, Badge, Fact, Holding, HoldingCell, Inspection, KnobPanel, KnobRow, LogMark,
-    LogRow, Reason, Row, Section, ShownAs, Stat, StripCell, StripState, Tab,
+    Action, ActionKind, Badge, EntryCell, Fact, Inspection, KnobPanel, KnobRow, LogMark, LogRow,
+    Reason, Row, Section, ShownAs, Stat, StoredEntry, StripCell, StripState, Tab,
 };
 pub use legend::{Entry, Legend, Sign};
 pub use link::{LinkKind, LinkLine, LinkState};
 pub use motion::{Motion, Packet, Pulse};
 pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
 pub use tape::{Cell, CellKind, Tape};
-pub use transport::{BranchInfo, Bucket, Busy, Milestone, Pace, Transport};
-pub use tuner::{Property, SLIDERS, Tuner};
+pub use transport::{BranchInfo, Busy, Milestone, Pace, PlaybackView, ScrubberBar};
+pub use tuner::{LinkProperty, LinkSliders, SLIDERS};
 
 /// One picture.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Frame {
+pub struct ViewModel {
     /// The topology: clusters, servers, apps, streams, links.
     pub stage: Arc<Stage>,
     /// The moving parts: frames in flight, pulses, ack waits, expiries.
@@ -69,7 +69,7 @@ pub struct Frame {
     /// The frames sent around this moment as exact protocol lines, oldest first.
     pub wire: Arc<Vec<WireLine>>,
     /// The transport: playing, time, scrubber, branches.
-    pub transport: Transport,
+    pub playback: PlaybackView,
     /// The classes of traffic in this world, for legend and filter, and whether each is shown.
     pub classes: Vec<(Class, bool)>,
     /// True if all of [`Class::INNER`] is shown, false if nothing of it; none if a part of it is.
@@ -79,7 +79,7 @@ pub struct Frame {
     /// The inspector's contents, if something is selected.
     pub inspection: Option<Arc<Inspection>>,
     /// The sliders of the selected link, if one is selected.
-    pub tuner: Option<Arc<Tuner>>,
+    pub sliders: Option<Arc<LinkSliders>>,
     /// Active faults, and faults that can be injected.
     pub faults: Arc<Faults>,
     /// The thing under the pointer; everything related to it is marked `highlighted`.
@@ -87,7 +87,7 @@ pub struct Frame {
     /// The lesson panel, if a lesson is played.
     pub lesson: Option<Arc<LessonView>>,
     /// The latest events of the lesson, as a film of a few moments.
-    pub film: Option<FilmView>,
+    pub highlights: Option<HighlightsView>,
     /// The status line.
     pub status: Status,
     /// The text of the live region; a new `serial` means it is to be announced, at most every 500 ms.

@@ -4,8 +4,8 @@ use crate::kernel::{EventId, ProcId};
 use crate::view::base::palette::Token;
 use crate::view::base::traffic_class::{Class, Shape};
 
-use super::card::Running;
-use super::consumer::Ring;
+use super::card::Countdown;
+use super::consumer::AckTimer;
 use super::geometry::{Pill, Point, Rect};
 
 /// The moving parts over the topology.
@@ -16,9 +16,9 @@ pub struct Motion {
     /// Marks of recent arrivals and other events.
     pub pulses: Vec<Pulse>,
     /// Messages with pending acks.
-    pub rings: Vec<Ring>,
+    pub rings: Vec<AckTimer>,
     /// Messages that expire, with the time left.
-    pub expiries: Vec<Running>,
+    pub expiries: Vec<Countdown>,
 }
 
 /// A frame in flight.

@@ -8,7 +8,7 @@ use crate::view::base::palette::Token;
 
 use super::app::AppPill;
 use super::flow::FlowLine;
-use super::fold::{Fold, Health};
+use super::fold::{FoldButton, Health};
 use super::geometry::{Label, Pill, Point, Rect};
 use super::legend::Legend;
 use super::link::LinkLine;
@@ -63,7 +63,7 @@ pub struct ClusterPanel {
     /// Its kind, top right.
     pub note: Option<Label>,
     /// The button that folds it into a summary or unfolds it; none for a single cluster.
-    pub fold: Option<Fold>,
+    pub fold: Option<FoldButton>,
     /// Its health, if there are several clusters: a mark of 10 by 10 before its name.
     pub health: Option<Health>,
     /// In a summary, the number of further apps and streams that have no room.

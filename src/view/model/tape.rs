@@ -6,7 +6,7 @@ use crate::view::base::palette::Token;
 
 use super::card::{Card, ViewSwitch};
 use super::consumer::ConsumerMark;
-use super::fold::Line;
+use super::fold::StreamLine;
 use super::geometry::{Label, Pill, Rect};
 
 /// The contents of a cell.
@@ -15,7 +15,7 @@ pub enum CellKind {
     /// A message.
     Live,
     /// A message that is no longer in the stream it was copied from: with a corner cut off.
-    Kept,
+    Retained,
     /// A removed message: a gap.
     Gap,
     /// A message that is only in the log of a server so far: hollow, with a dashed outline.
@@ -81,7 +81,7 @@ pub struct Tape {
     /// The switch between that view and the plain stream, if it is a bucket or an object store.
     pub switch: Option<ViewSwitch>,
     /// Its single line in a summary.
-    pub line: Option<Line>,
+    pub line: Option<StreamLine>,
     /// The first sequence in the stream.
     pub first_seq: u64,
     /// The last sequence.

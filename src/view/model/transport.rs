@@ -5,7 +5,7 @@ use crate::view::base::traffic_class::Class;
 
 /// The transport at a moment.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Transport {
+pub struct PlaybackView {
     /// True if it plays.
     pub playing: bool,
     /// The current background work, if any.
@@ -38,7 +38,7 @@ pub struct Transport {
     /// The pace.
     pub pace: Pace,
     /// The bars of the scrubber: one for each hop, or as many as can be told apart.
-    pub buckets: Vec<Bucket>,
+    pub buckets: Vec<ScrubberBar>,
     /// The steps that matter, as marks on the scrubber.
     pub milestones: Vec<Milestone>,
     /// All branches, oldest first.
@@ -60,7 +60,7 @@ pub struct Busy {
 
 /// A bar of the scrubber.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct Bucket {
+pub struct ScrubberBar {
     /// The place of its end on the scrubber, 0 to 1.
     pub place: f64,
     /// The number of events of each class, most interesting first; classes without any are left out.

@@ -12,7 +12,7 @@ pub const SLIDERS: (f64, f64) = (248.0, 62.0);
 
 /// A property of a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Property {
+pub enum LinkProperty {
     /// The time a packet takes.
     Latency,
     /// The random extra time, at most.
@@ -29,7 +29,7 @@ const JITTERS: [u64; 9] = [0, 1, 2, 5, 10, 20, 50, 100, 250];
 const LOSSES: [u64; 9] = [0, 1, 2, 5, 10, 20, 30, 40, 50];
 const BANDWIDTHS: [u64; 8] = [4, 16, 64, 256, 1_024, 10_240, 102_400, 0];
 
-impl Property {
+impl LinkProperty {
     /// All properties, the most used first.
     pub const ALL: [Self; 4] = [Self::Latency, Self::Jitter, Self::Loss, Self::Bandwidth];
 
@@ -119,7 +119,7 @@ fn time(span: Span) -> String {
 
 /// The sliders of a link.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Tuner {
+pub struct LinkSliders {
     /// The name of the tuned link: "n1 – n2", "All links eu-west–us-east".
     pub title: String,
     /// The names of its ends in inputs.
@@ -132,10 +132,10 @@ pub struct Tuner {
     pub place: Option<Point>,
 }
 
-impl Tuner {
+impl LinkSliders {
     /// Returns the links that the steps of a slider stand for, from little to much, including the current
     /// one and that of the topology.
-    pub fn steps(&self, property: Property) -> Vec<LinkSpec> {
+    pub fn steps(&self, property: LinkProperty) -> Vec<LinkSpec> {
         let usual = property.usual().iter().map(|value| property.with(self.spec, *value));
         let mut steps: Vec<LinkSpec> =
             usual.chain([property.of(self.spec, self.usual), self.spec]).collect();
@@ -145,22 +145,22 @@ impl Tuner {
     }
 
     /// Returns the current step of a slider.
-    pub fn at(&self, property: Property) -> usize {
+    pub fn at(&self, property: LinkProperty) -> usize {
         let here = property.rank(&self.spec);
         self.steps(property).iter().position(|step| property.rank(step) == here).unwrap_or(0)
     }
 
     /// Returns the input that sets a slider to a step; none if it is there already.
-    pub fn turn(&self, property: Property, step: usize) -> Option<Input> {
+    pub fn turn(&self, property: LinkProperty, step: usize) -> Option<Input> {
         let spec = *self.steps(property).get(step)?;
         (property.rank(&spec) != property.rank(&self.spec)).then(|| self.input(spec))
     }
 
     /// Returns the input that lowers or raises its latency by one step.
     pub fn step(&self, less: bool) -> Option<Input> {
-        let at = self.at(Property::Latency);
+        let at = self.at(LinkProperty::Latency);
         let next = if less { at.checked_sub(1)? } else { at + 1 };
-        self.turn(Property::Latency, next)
+        self.turn(LinkProperty::Latency, next)
     }
 
     /// Returns the input that restores the properties of the topology; none if they are unchanged.
@@ -182,11 +182,11 @@ mod tests {
     use crate::world::World;
     use crate::world::scenes::{one_order, two_regions};
 
-    fn tuner(player: &mut Player, a: &str, b: &str) -> Tuner {
+    fn tuner(player: &mut Player, a: &str, b: &str) -> LinkSliders {
         let [a, b] = [a, b].map(|name| player.world().process(name).unwrap());
         player.command(PlayerCommand::Select(Some(Entity::link(a, b))));
-        let frame = player.frame();
-        frame.tuner.as_deref().unwrap().clone()
+        let model = player.view_model();
+        model.sliders.as_deref().unwrap().clone()
     }
 
     #[test]
@@ -195,7 +195,7 @@ mod tests {
         let before = tuner(&mut player, "eu-west/n1", "us-east/n1");
         assert_eq!(before.title, "All links eu-west–us-east");
         assert_eq!(before.reset(), None);
-        for property in Property::ALL {
+        for property in LinkProperty::ALL {
             let steps = before.steps(property);
             assert!(steps.is_sorted_by_key(|step| property.rank(step)), "{property:?}");
             assert_eq!(before.turn(property, before.at(property)), None, "it is there");
@@ -204,12 +204,12 @@ mod tests {
             once.dedup();
             assert_eq!(texts, once);
         }
-        let texts = |p: Property| -> Vec<String> {
+        let texts = |p: LinkProperty| -> Vec<String> {
             before.steps(p).iter().map(|step| p.text(step)).collect()
         };
-        assert!(texts(Property::Latency).contains(&"45 ms".to_owned()), "the topology's");
-        assert_eq!(texts(Property::Bandwidth).last().unwrap(), "no limit");
-        assert_eq!(before.at(Property::Bandwidth) + 1, texts(Property::Bandwidth).len());
+        assert!(texts(LinkProperty::Latency).contains(&"45 ms".to_owned()), "the topology's");
+        assert_eq!(texts(LinkProperty::Bandwidth).last().unwrap(), "no limit");
+        assert_eq!(before.at(LinkProperty::Bandwidth) + 1, texts(LinkProperty::Bandwidth).len());
     }
 
     #[test]
@@ -217,19 +217,19 @@ mod tests {
         let mut player = Player::new(World::new(two_regions()).unwrap());
         player.command(PlayerCommand::SetReducedMotion(true));
         let before = tuner(&mut player, "eu-west/n1", "us-east/n1");
-        let step = before.at(Property::Latency) + 2;
-        player.command(PlayerCommand::Act(before.turn(Property::Latency, step).unwrap()));
-        let loss = tuner(&mut player, "eu-west/n1", "us-east/n1").turn(Property::Loss, 3);
+        let step = before.at(LinkProperty::Latency) + 2;
+        player.command(PlayerCommand::Act(before.turn(LinkProperty::Latency, step).unwrap()));
+        let loss = tuner(&mut player, "eu-west/n1", "us-east/n1").turn(LinkProperty::Loss, 3);
         player.command(PlayerCommand::Act(loss.unwrap()));
         let inputs = &player.playback.timeline.history.branches()[0].inputs;
         assert_eq!(inputs.len(), 2, "each turn is one input in the log");
         let after = tuner(&mut player, "eu-west/n3", "us-east/n2");
-        let now = after.steps(Property::Latency)[after.at(Property::Latency)];
-        assert_eq!(Property::Latency.text(&now), "80 ms");
-        assert_eq!(Property::Loss.text(&now), "5 %", "and the other stays");
+        let now = after.steps(LinkProperty::Latency)[after.at(LinkProperty::Latency)];
+        assert_eq!(LinkProperty::Latency.text(&now), "80 ms");
+        assert_eq!(LinkProperty::Loss.text(&now), "5 %", "and the other stays");
         // One plate says so on the stage, not one for each of the three ways.
-        let frame = player.frame();
-        let plates = frame.stage.links.iter().filter(|line| line.kind == LinkKind::Leaf);
+        let model = player.view_model();
+        let plates = model.stage.links.iter().filter(|line| line.kind == LinkKind::Leaf);
         let plates: Vec<_> = plates.filter_map(|line| line.pill.as_ref()).collect();
         assert!(plates.iter().any(|plate| plate.label.text.contains("80 ms")));
         assert!(plates.len() <= 2, "that of the first and that of the selected: {plates:?}");
@@ -245,7 +245,7 @@ mod tests {
         for (a, b) in [("us-east/n1", "us-east/n2"), ("us-east/n1", "checkout")] {
             let tuned = tuner(&mut player, a, b);
             assert_eq!(tuned.reset(), None, "{a} {b}");
-            let turn = tuned.turn(Property::Latency, 9).unwrap();
+            let turn = tuned.turn(LinkProperty::Latency, 9).unwrap();
             player.command(PlayerCommand::Act(turn));
             assert!(tuner(&mut player, a, b).reset().is_some());
         }
@@ -254,7 +254,7 @@ mod tests {
         let place = other.place.expect("it is drawn");
         // It covers no server.
         let rect = Rect::new(place.x, place.y, SLIDERS.0, SLIDERS.1);
-        let stage = player.frame().stage;
+        let stage = player.view_model().stage;
         assert!(stage.view.contains(&rect));
         let hexes = stage.servers.iter();
         let hexes =

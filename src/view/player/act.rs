@@ -55,7 +55,7 @@ impl Playback {
     /// shown yet; events that were shown are kept as another branch.
     pub(super) fn begin_to_act(&mut self) {
         // A talk is kept, whatever is tried out beside it.
-        let unseen = self.mode == Mode::Film && self.timeline.script.is_none();
+        let unseen = self.mode == Mode::Highlights && self.timeline.script.is_none();
         self.before_learner_acts(unseen);
         self.remember();
         if self.timeline.history.at_head() && !self.timeline.is_on_script() {

@@ -25,22 +25,22 @@ pub(super) struct Key {
 
 /// A part of the picture and its key.
 #[derive(Debug)]
-pub(super) struct Kept<T>(Option<(Key, T)>);
+pub(super) struct Cached<T>(Option<(Key, T)>);
 
-impl<T> Default for Kept<T> {
+impl<T> Default for Cached<T> {
     fn default() -> Self {
         Self(None)
     }
 }
 
-impl<T> Kept<T> {
+impl<T> Cached<T> {
     /// Returns the branch on which it was drawn.
     pub(super) fn branch(&self) -> Option<BranchId> {
         self.0.as_ref().map(|(key, _)| key.branch)
     }
 }
 
-impl<T: Clone> Kept<T> {
+impl<T: Clone> Cached<T> {
     /// Returns the cached part if its key is the same; else makes a new one.
     pub(super) fn get(&mut self, key: Key, make: impl FnOnce() -> T) -> T {
         match &self.0 {
@@ -57,13 +57,13 @@ impl<T: Clone> Kept<T> {
 /// Parts of the last picture.
 #[derive(Debug, Default)]
 pub(super) struct Cache {
-    pub(super) stage: Kept<Arc<Stage>>,
-    pub(super) faults: Kept<Arc<Faults>>,
-    pub(super) diagram: Kept<Arc<Diagram>>,
-    pub(super) lesson: Kept<Option<Arc<LessonView>>>,
-    pub(super) wire: Kept<Arc<Vec<WireLine>>>,
-    pub(super) caption: Kept<Caption>,
-    pub(super) inspection: Kept<Option<Arc<Inspection>>>,
+    pub(super) stage: Cached<Arc<Stage>>,
+    pub(super) faults: Cached<Arc<Faults>>,
+    pub(super) diagram: Cached<Arc<Diagram>>,
+    pub(super) lesson: Cached<Option<Arc<LessonView>>>,
+    pub(super) wire: Cached<Arc<Vec<WireLine>>>,
+    pub(super) caption: Cached<Caption>,
+    pub(super) inspection: Cached<Option<Arc<Inspection>>>,
     /// The inspection at the previous hop, for "was → is": number of the hop and contents.
     pub(super) before: Option<(usize, Arc<Inspection>)>,
     /// The inspection of the last picture.

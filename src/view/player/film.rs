@@ -9,7 +9,7 @@ use crate::kernel::{Span, Time};
 use crate::view::base::format::brief;
 use crate::view::caption::Story;
 use crate::view::events::step_index::Hop;
-use crate::view::model::lesson::{FilmView, MomentView};
+use crate::view::model::lesson::{HighlightsView, MomentView};
 
 /// The duration of the flight that leads to a moment, in screen milliseconds.
 const FLIGHT_MS: f64 = 400.0;
@@ -32,7 +32,7 @@ const WORTH_TELLING: Span = Span::secs(1);
 
 /// A moment of a branch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Spot {
+pub(super) struct Cursor {
     pub(super) position: u64,
     pub(super) at: Time,
 }
@@ -78,9 +78,9 @@ pub(super) struct Shot {
 
 /// The events between two moments, as a film.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) struct Film {
-    pub(super) from: Spot,
-    pub(super) to: Spot,
+pub(super) struct Highlights {
+    pub(super) from: Cursor,
+    pub(super) to: Cursor,
     cues: Vec<Cue>,
     /// The part already shown, in screen milliseconds.
     clock_ms: f64,
@@ -120,9 +120,9 @@ impl Pace {
     }
 }
 
-impl Film {
+impl Highlights {
     /// Creates a film of these steps.
-    pub(super) fn new(from: Spot, to: Spot, scenes: Vec<Scene>, pace: Pace) -> Self {
+    pub(super) fn new(from: Cursor, to: Cursor, scenes: Vec<Scene>, pace: Pace) -> Self {
         let speed = (pace.each_ms / READ_MS).min(1.0);
         let times = pace.of(&scenes);
         let (mut now, mut clock_ms, mut cues) = (from.at, 0.0_f64, Vec::new());
@@ -245,7 +245,7 @@ impl Film {
                     passing: Some(cue.fast).filter(|fast| passing && *fast >= WORTH_TELLING),
                 };
             }
-            last = Spot { position: hop.position, at: hop.at };
+            last = Cursor { position: hop.position, at: hop.at };
             last_ms = cue.lands_ms;
         }
         let rest = self.to.at.since(last.at);
@@ -271,7 +271,7 @@ impl Film {
 
     /// Returns it as plain data at this position of history. `over`: all of it was shown, and nothing
     /// follows.
-    pub(super) fn view(&self, position: u64, playing: bool, over: bool) -> FilmView {
+    pub(super) fn view(&self, position: u64, playing: bool, over: bool) -> HighlightsView {
         let told = self.cues.iter().filter_map(|cue| Some((cue, cue.scene.story.as_ref()?)));
         let mut moments: Vec<MomentView> = told
             .map(|(cue, story)| MomentView {
@@ -286,7 +286,7 @@ impl Film {
             now.now = true;
         }
         let shot = self.shot();
-        FilmView {
+        HighlightsView {
             moments,
             playing,
             over,

@@ -3,7 +3,7 @@
 use crate::client::{Activity, Client};
 use crate::kernel::{EventKind, ProcState, Time};
 use crate::nats::api::AckPolicy;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::events::filter::Filter;
 use crate::view::query::causes::causes;
@@ -30,9 +30,9 @@ pub(super) fn is_quiet(world: &World, filter: &Filter) -> bool {
 /// Returns whether messages are on their way because of an input since then, and not of a timer. One that is
 /// not shown can have effects that are.
 pub(super) fn is_spreading(world: &World, since: Time) -> bool {
-    let cast = Cast::new(world);
+    let names = Names::new(world);
     world.sim().in_flight().into_iter().any(|(sent, arrives)| {
-        let root = causes(cast, sent).last().filter(|_| arrives < Time::MAX);
+        let root = causes(names, sent).last().filter(|_| arrives < Time::MAX);
         root.is_some_and(|root| root.at >= since && !matches!(root.kind, EventKind::Timer(_)))
     })
 }

@@ -19,10 +19,10 @@ fn no_label_runs_over_another_at_any_hop_and_size() {
         let checkout = player.world().process("checkout").unwrap();
         player.command(PlayerCommand::Press(checkout));
         for hop in 0..40 {
-            let frame = player.frame();
+            let model = player.view_model();
             let case = format!("{width} x {height}, hop {hop}");
-            assert_eq!((frame.stage.view.w, frame.stage.view.h), (width, height), "{case}");
-            no_overlap(&labels(&frame), &case);
+            assert_eq!((model.stage.view.w, model.stage.view.h), (width, height), "{case}");
+            no_overlap(&labels(&model), &case);
             player.command(PlayerCommand::HopForward);
             while matches!(player.playback.mode, Mode::Run(_)) {
                 player.tick(16.0);
@@ -31,10 +31,10 @@ fn no_label_runs_over_another_at_any_hop_and_size() {
     }
 }
 
-fn labels(frame: &Frame) -> Vec<(String, Rect)> {
+fn labels(model: &ViewModel) -> Vec<(String, Rect)> {
     let mut all: Vec<(String, Rect)> = Vec::new();
     let mut add = |label: &Label| all.push((label.text.clone(), label.rect()));
-    let Stage { clusters, servers, apps, tapes, links, .. } = &*frame.stage;
+    let Stage { clusters, servers, apps, tapes, links, .. } = &*model.stage;
     for cluster in clusters {
         add(&cluster.name);
         cluster.note.iter().for_each(&mut add);
@@ -55,7 +55,7 @@ fn labels(frame: &Frame) -> Vec<(String, Rect)> {
         tape.consumers.iter().filter_map(|mark| mark.label.as_ref()).for_each(&mut add);
     }
     let pills = links.iter().filter_map(|link| link.pill.as_ref());
-    let tags = frame.motion.packets.iter().filter_map(|packet| packet.tag.as_ref());
+    let tags = model.motion.packets.iter().filter_map(|packet| packet.tag.as_ref());
     for pill in pills.chain(tags) {
         add(&pill.label);
     }
@@ -87,12 +87,12 @@ fn no_label_is_covered_in_lessons_on_a_phone() {
         let mut marks = 0;
         loop {
             while player.tick(250.0) {
-                let frame = player.frame();
-                let case = format!("{:?}: {}", player.world().now(), frame.caption.text());
-                no_overlap(&labels(&frame), &case);
-                marks += uncovered_marks(&frame.stage, &case);
+                let model = player.view_model();
+                let case = format!("{:?}: {}", player.world().now(), model.caption.text());
+                no_overlap(&labels(&model), &case);
+                marks += uncovered_marks(&model.stage, &case);
             }
-            let panel = player.frame().lesson.unwrap();
+            let panel = player.view_model().lesson.unwrap();
             let question = panel.items.iter().rev().find_map(|item| match item {
                 LessonItem::Ask(ask) => Some(ask.item),
                 _ => None,

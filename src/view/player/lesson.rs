@@ -17,7 +17,7 @@ use crate::view::model::lesson::LessonView;
 use crate::world::{TopologyError, World};
 
 use super::Player;
-use super::film::{Film, Spot};
+use super::film::{Cursor, Highlights};
 use super::idle::is_quiet;
 use super::lookahead::Until;
 use super::playback::{Mode, Playback};
@@ -26,12 +26,12 @@ use super::timeline::Timeline;
 
 /// A lesson that is being played.
 #[derive(Debug, Clone)]
-pub(super) struct Course {
+pub(super) struct ActiveLesson {
     pub(super) play: Playthrough,
     /// The branch on which it is played.
     pub(super) branch: BranchId,
     /// The last moment it reached, where it continues.
-    pub(super) stop: Spot,
+    pub(super) stop: Cursor,
     /// True if the learner has acted in its world.
     pub(super) is_learners: bool,
     /// True if it has just switched from the learner's world to the author's.
@@ -45,7 +45,7 @@ pub(super) struct Course {
 /// The state of the lesson; without one, everything in it is empty.
 #[derive(Debug, Default)]
 pub struct LessonState {
-    pub(super) course: Option<Course>,
+    pub(super) course: Option<ActiveLesson>,
     /// The author's course of the lesson, as far as it is computed.
     pub(super) author: Option<Box<Author>>,
     /// The check whether the lesson still works in the learner's world.
@@ -72,7 +72,7 @@ impl Player {
         let mut player = Self::new(world);
         let timeline = &player.playback.timeline;
         let (branch, stop) = (timeline.history.current(), timeline.spot());
-        let course = Course {
+        let course = ActiveLesson {
             play,
             branch,
             stop,
@@ -181,7 +181,7 @@ impl Player {
         let Some(course) = &mut playback.lesson.course else { return };
         let Some(mark) = course.play.restart() else { return };
         playback.rest();
-        playback.timeline.go_to(Spot { position: mark.position, at: mark.at });
+        playback.timeline.go_to(Cursor { position: mark.position, at: mark.at });
         playback.timeline.fork();
         if let Some(course) = &mut playback.lesson.course {
             course.branch = playback.timeline.history.current();
@@ -289,14 +289,15 @@ impl LessonState {
 
     /// Returns the film that contains this moment, or the last one before it in this step; while one is being
     /// shown, that.
-    pub(super) fn film<'a>(&self, timeline: &'a Timeline, mode: Mode) -> Option<&'a Film> {
+    pub(super) fn film<'a>(&self, timeline: &'a Timeline, mode: Mode) -> Option<&'a Highlights> {
         let here = timeline.world().position();
         let shown = timeline.strand().films.get(timeline.shown).filter(|film| film.has_moments());
-        if mode == Mode::Film && shown.is_some() {
+        if mode == Mode::Highlights && shown.is_some() {
             return shown;
         }
         // A film that begins here is still to come, unless its first moment is this one.
-        let is_here = |film: &&Film| film.positions().next().is_some_and(|first| first <= here);
+        let is_here =
+            |film: &&Highlights| film.positions().next().is_some_and(|first| first <= here);
         let films = || timeline.films_since(self.began()).map(|(_, film)| film);
         films().rfind(is_here).or_else(|| films().next())
     }
@@ -444,7 +445,7 @@ impl Playback {
         let Some(mark) = course.play.go_to(step) else { return };
         let seen = course.play.seen();
         self.rest();
-        self.timeline.go_to(Spot { position: mark.position, at: mark.at });
+        self.timeline.go_to(Cursor { position: mark.position, at: mark.at });
         if let Some(course) = &mut self.lesson.course {
             course.play.read_to(seen, mark.position);
         }

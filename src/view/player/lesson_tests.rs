@@ -27,7 +27,7 @@ fn ask(player: &mut Player, command: LessonCommand) {
 }
 
 fn panel(player: &mut Player) -> LessonView {
-    (*player.frame().lesson.unwrap()).clone()
+    (*player.view_model().lesson.unwrap()).clone()
 }
 
 fn messages(player: &Player) -> u64 {
@@ -129,12 +129,12 @@ fn without_motion_a_lesson_is_at_its_next_stop_at_once() {
 fn what_happened_is_told_in_few_moments_and_can_be_seen_again() {
     let mut player = player();
     player.command(PlayerCommand::Lesson(LessonCommand::Choose(1, Some(0))));
-    let film = player.frame().film.unwrap();
+    let film = player.view_model().highlights.unwrap();
     assert!(film.playing && (1..=5).contains(&film.moments.len()), "{film:#?}");
     assert_eq!(messages(&player), 0, "it is shown from its beginning");
     assert_eq!(panel(&mut player).next, NextStep::Engine);
     while player.tick(16.0) {}
-    let (end, caption) = (player.world().digest(), player.frame().caption.text());
+    let (end, caption) = (player.world().digest(), player.view_model().caption.text());
     assert_eq!((panel(&mut player).next, messages(&player)), (NextStep::Next, 2));
     assert!(caption.len() > 10, "the last moment stays: {caption:?}");
     // Back and forth, from moment to moment; the text stays.
@@ -321,11 +321,11 @@ fn a_link_from_beside_a_lesson_leads_beside_it_and_back() {
 fn a_step_opens_without_the_end_of_the_step_before() {
     let mut player = player();
     ask(&mut player, LessonCommand::Choose(1, Some(1)));
-    assert!(!player.frame().caption.spans.is_empty());
+    assert!(!player.view_model().caption.spans.is_empty());
     ask(&mut player, LessonCommand::Next);
-    let open = player.frame();
+    let open = player.view_model();
     assert_eq!(open.caption.text(), "");
-    assert!(open.film.is_none_or(|film| film.moments.is_empty()));
+    assert!(open.highlights.is_none_or(|film| film.moments.is_empty()));
     assert!(!panel(&mut player).has_tried);
     player.enter("nats stream ls");
     while player.tick(16.0) {}
@@ -380,10 +380,10 @@ fn what_a_command_has_led_to_stays_told() {
         for _ in 0..1_000 {
             player.tick(16.0);
         }
-        let frame = player.frame();
-        let told = frame.caption.text();
+        let model = player.view_model();
+        let told = model.caption.text();
         assert!(told.contains("nowhere"), "{since} s after the crash: {told}");
-        let film = frame.film.unwrap();
+        let film = model.highlights.unwrap();
         assert!(!film.moments.is_empty(), "its moments stay on the timeline");
     }
 }
@@ -395,7 +395,7 @@ fn the_first_moment_of_a_film_keeps_the_others_in_view() {
     ask(&mut player, LessonCommand::Next);
     ask(&mut player, LessonCommand::DoIt);
     let labels = |player: &mut Player| -> Vec<(String, u64)> {
-        let film = player.frame().film.unwrap();
+        let film = player.view_model().highlights.unwrap();
         film.moments.iter().map(|moment| (moment.label.clone(), moment.position)).collect()
     };
     let all = labels(&mut player);

@@ -1,5 +1,5 @@
 //! Looking ahead: the effects of an action are run at once, up to the next decision of the user, then
-//! shown as a [`Film`]. So the user does not wait for heartbeats, and the film can be chosen by the outcome.
+//! shown as a [`Highlights`]. So the user does not wait for heartbeats, and the film can be chosen by the outcome.
 //!
 //! Events that were run ahead and not shown yet are provisional: an action in the middle of a film
 //! replaces them.
@@ -7,15 +7,15 @@
 use crate::client::Outcome;
 use crate::kernel::{EventKind, Span, Time};
 use crate::lesson::Playthrough;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::caption::{self, Story};
 use crate::view::events::step_index::Hop;
-use crate::view::model::Frame;
+use crate::view::model::ViewModel;
 use crate::view::query::causes::causes;
 use crate::world::{Input, World};
 
 use super::Player;
-use super::film::{Film, Pace, Scene, Spot};
+use super::film::{Cursor, Highlights, Pace, Scene};
 use super::idle::{is_quiet, is_spreading};
 use super::playback::{Mode, Playback};
 use super::timeline::Timeline;
@@ -64,15 +64,15 @@ impl Until {
 #[derive(Debug)]
 pub(super) struct Ahead {
     until: Until,
-    from: Spot,
+    from: Cursor,
     steps: u32,
     /// The length of the lesson's log at the start.
     marks: usize,
     /// The picture shown meanwhile.
-    pub(super) picture: Box<Frame>,
+    pub(super) picture: Box<ViewModel>,
     /// A moment after [`LULL`] with no open operation and nothing in flight: the first one at which the most
     /// streams have a leader, with their number.
-    lull: Option<(Spot, usize)>,
+    lull: Option<(Cursor, usize)>,
 }
 
 impl Ahead {
@@ -121,7 +121,7 @@ impl Ahead {
     }
 
     /// Returns the film of these steps, which ends at the current moment.
-    fn film(&self, playback: &Playback, mut scenes: Vec<Scene>) -> Film {
+    fn film(&self, playback: &Playback, mut scenes: Vec<Scene>) -> Highlights {
         let (from, to, timeline) = (self.from, playback.timeline.spot(), &playback.timeline);
         scenes.retain(|scene| scene.hop.position <= to.position);
         let pace = Pace::reading(self.until.moments());
@@ -135,15 +135,15 @@ impl Ahead {
                 let matters = |story: &Story| matters(timeline.world(), story);
                 scenes.retain(|scene| scene.wanted || scene.story.as_ref().is_some_and(matters));
             }
-            let told = Film::pick(scenes, self.until.moments());
-            return Film::new(from, to, told, pace);
+            let told = Highlights::pick(scenes, self.until.moments());
+            return Highlights::new(from, to, told, pace);
         }
         if self.until == Until::Milestone {
             timeline.keep_causes(&mut scenes);
         }
         // Outside of lessons all steps are shown, as quickly as necessary.
         let each_ms = pace.most_ms / scenes.len().max(self.until.moments()) as f64;
-        Film::new(from, to, scenes, Pace { each_ms, most_ms: 0.0 })
+        Highlights::new(from, to, scenes, Pace { each_ms, most_ms: 0.0 })
     }
 }
 
@@ -167,8 +167,8 @@ fn is_busy(world: &World) -> bool {
 
 /// Returns whether a story matters after a call: it has weight, or follows from an input.
 fn matters(world: &World, story: &Story) -> bool {
-    let cast = Cast::new(world);
-    let mut causes = story.caption.event.into_iter().flat_map(|event| causes(cast, event));
+    let names = Names::new(world);
+    let mut causes = story.caption.event.into_iter().flat_map(|event| causes(names, event));
     story.weight >= MATTERS || causes.any(|cause| matches!(cause.kind, EventKind::Input(_)))
 }
 
@@ -257,7 +257,7 @@ impl Player {
     pub(super) fn watch(&mut self) {
         self.end_film();
         let timeline = &mut self.playback.timeline;
-        if let Some(last) = timeline.strand().films.iter().rposition(Film::has_moments) {
+        if let Some(last) = timeline.strand().films.iter().rposition(Highlights::has_moments) {
             timeline.shown = last;
             self.show_film();
         }
@@ -269,7 +269,7 @@ impl Player {
         let Some(film) = playback.timeline.film_mut() else { return };
         film.rewind();
         let from = film.from;
-        playback.mode = Mode::Film;
+        playback.mode = Mode::Highlights;
         if self.view.reduced_motion {
             return self.end_film();
         }
@@ -289,7 +289,7 @@ impl Player {
         match timeline.film_mut() {
             Some(film) if film.from.position < position => {
                 film.go_to(position);
-                self.playback.mode = Mode::Film;
+                self.playback.mode = Mode::Highlights;
             }
             _ => self.show_film(),
         }
@@ -298,7 +298,7 @@ impl Player {
 
     /// Jumps to the end of the film, if one is shown.
     pub(super) fn end_film(&mut self) {
-        if self.playback.mode == Mode::Film {
+        if self.playback.mode == Mode::Highlights {
             if let Some(film) = self.playback.timeline.film_mut() {
                 film.end();
             }
@@ -361,15 +361,15 @@ impl Playback {
     pub(super) fn add_scene(&mut self, hop: Hop) {
         let wanted = self.lesson.is_about(&self.timeline, hop);
         let Some(scenes) = &mut self.scenes else { return };
-        let cast = Cast::new(self.timeline.world());
-        let arrives = cast.trace().since(hop.first).take_while(|event| event.id < hop.end);
+        let names = Names::new(self.timeline.world());
+        let arrives = names.trace().since(hop.first).take_while(|event| event.id < hop.end);
         let sent = arrives.filter_map(|event| match event.kind {
-            EventKind::Arrived { sent, .. } => cast.event(sent),
+            EventKind::Arrived { sent, .. } => names.event(sent),
             _ => None,
         });
         let leaves = sent.map(|event| event.at).min().unwrap_or(hop.at);
         // Only lessons tell stories.
-        let story = self.lesson.course.as_ref().and_then(|_| caption::story(cast, &hop));
+        let story = self.lesson.course.as_ref().and_then(|_| caption::story(names, &hop));
         scenes.push(Scene { hop, leaves, story, wanted });
     }
 
@@ -405,7 +405,7 @@ impl Playback {
         let here = self.timeline.world().position();
         let films = &self.timeline.strand().films;
         let ends = films.iter().flat_map(|film| [film.from.position, film.to.position]);
-        let told = films.iter().flat_map(Film::positions).chain(ends);
+        let told = films.iter().flat_map(Highlights::positions).chain(ends);
         let next = match forward {
             true => told.filter(|position| *position > here).min(),
             false => told.filter(|position| *position < here).max(),

@@ -1,7 +1,7 @@
 //! The player: the current moment, and all ways to get to another one.
 //!
 //! It owns the history of a world. The page gives it [`PlayerCommand`]s, lets it [`Player::tick`]
-//! while it [`Player::is_active`], and draws the [`Frame`] it gives; there is no other way to the
+//! while it [`Player::is_active`], and draws the [`ViewModel`] it gives; there is no other way to the
 //! engine. Long runs are done in slices, so that a tick never takes long.
 //!
 //! Its parts: the [`playback`] moves time, on the [`timeline`] of all branches, and asks the [`lesson`] and
@@ -39,7 +39,7 @@ use super::actions::buttons;
 use super::base::entity::Entity;
 use super::base::traffic_class::Class;
 use super::inspect::FEW_ROWS;
-use super::model::Frame;
+use super::model::ViewModel;
 use command::PlayerCommand;
 
 use playback::{Goal, Mode, Playback};
@@ -190,11 +190,11 @@ impl Player {
             PlayerCommand::Undo => playback.undo(),
             PlayerCommand::MoreRows => {
                 self.view.rows *= 2;
-                self.view.cache.inspection = cache::Kept::default();
+                self.view.cache.inspection = cache::Cached::default();
             }
             PlayerCommand::Select(entity) => {
                 self.view.rows = FEW_ROWS;
-                self.view.cache.inspection = cache::Kept::default();
+                self.view.cache.inspection = cache::Cached::default();
                 if let Some(entity) = &entity {
                     playback.lesson.looked_at(&playback.timeline, entity);
                 }
@@ -224,7 +224,7 @@ impl Player {
             Mode::Play | Mode::Hop => self.playback.play_on(ms, &self.view.places),
             Mode::Run(run) => self.playback.run_on(run),
             Mode::Ahead => self.look_ahead(),
-            Mode::Film => self.film_on(ms),
+            Mode::Highlights => self.film_on(ms),
         }
         if self.playback.expected.is_some_and(|at| at <= self.world().now()) {
             self.playback.follow_console();
@@ -245,9 +245,9 @@ impl Player {
     }
 
     /// Returns the picture of this moment.
-    pub fn frame(&mut self) -> Frame {
+    pub fn view_model(&mut self) -> ViewModel {
         match &self.ahead {
-            Some(ahead) => Frame::clone(&ahead.picture),
+            Some(ahead) => ViewModel::clone(&ahead.picture),
             None => self.show(),
         }
     }

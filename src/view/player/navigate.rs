@@ -1,7 +1,7 @@
 //! Navigation: hops forward and back, steps, seeks, branches, undo.
 
 use crate::kernel::{BranchId, Span, Time};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::caption;
 use crate::view::events::step_index::Hop;
@@ -184,7 +184,7 @@ impl Playback {
 
     /// Announces the sentence of a hop; in a lesson, only the story of its moment, if it has one.
     pub(super) fn say_hop(&mut self, hop: Hop) {
-        let cast = Cast::new(self.timeline.world());
+        let names = Names::new(self.timeline.world());
         let text = if self.lesson.tells_story() {
             let story = self
                 .lesson
@@ -192,7 +192,7 @@ impl Playback {
                 .filter(|film| film.positions().any(|p| p == hop.position));
             story.and_then(|film| film.story_at(hop.position)).map(|story| story.caption.text())
         } else {
-            Some(caption::hop(cast, &hop).text())
+            Some(caption::hop(names, &hop).text())
         };
         self.signals.announce(text.unwrap_or_default());
     }

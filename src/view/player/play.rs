@@ -4,7 +4,7 @@ use crate::kernel::{Span, Time};
 use crate::view::Pace;
 use crate::view::base::pace::{DWELL_MS, flow_rate, idle_rate};
 use crate::view::events::step_index::Hop;
-use crate::view::layout::Places;
+use crate::view::layout::Slots;
 use crate::view::query::files;
 use crate::view::stage::motion::{self, Flight};
 use crate::world::Input;
@@ -157,7 +157,7 @@ impl Playback {
     }
 
     /// Plays for this many milliseconds; `places` knows the folded clusters.
-    pub(super) fn play_on(&mut self, ms: f64, places: &Places) {
+    pub(super) fn play_on(&mut self, ms: f64, places: &Slots) {
         match self.pace {
             Pace::Clock { factor } if self.mode == Mode::Play => self.play_clock(ms, factor),
             Pace::Clock { .. } => self.play_flow(ms, 1.0, places),
@@ -185,7 +185,7 @@ impl Playback {
         self.timeline.history.idle_until(until);
     }
 
-    fn play_flow(&mut self, ms: f64, speed: f64, places: &Places) {
+    fn play_flow(&mut self, ms: f64, speed: f64, places: &Slots) {
         let mut left = ms;
         let mut steps = SLICE;
         while left > 0.0 && steps > 0 && matches!(self.mode, Mode::Play | Mode::Hop) {

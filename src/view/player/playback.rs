@@ -5,8 +5,8 @@ use crate::kernel::{BranchId, LoggedInput, ProcId, Time};
 use crate::view::Pace;
 use crate::world::{Input, World};
 
-use super::film::{Scene, Spot};
-use super::lesson::{Course, LessonState};
+use super::film::{Cursor, Scene};
+use super::lesson::{ActiveLesson, LessonState};
 use super::play::Clock;
 use super::replay::{Replay, is_talk};
 use super::signals::Signals;
@@ -27,7 +27,7 @@ pub(super) enum Mode {
     /// Looking ahead, to choose what to show.
     Ahead,
     /// Showing the film of that.
-    Film,
+    Highlights,
 }
 
 /// A run as fast as possible.
@@ -61,9 +61,9 @@ pub(super) enum Goal {
 #[derive(Debug, Clone)]
 pub(super) struct Moment {
     pub(super) branch: BranchId,
-    pub(super) spot: Spot,
+    pub(super) spot: Cursor,
     /// The former state of the lesson, if it has taken another branch since.
-    pub(super) course: Option<Box<Course>>,
+    pub(super) course: Option<Box<ActiveLesson>>,
 }
 
 /// Moves the current moment. At each step, the lesson and the console may give the world new inputs.

@@ -17,7 +17,7 @@ impl Player {
     /// itself. Outside of lessons, goes to the next milestone.
     pub(super) fn next_part(&mut self) {
         let Playback { timeline, lesson, mode, .. } = &self.playback;
-        if *mode == Mode::Film && lesson.course.is_some() {
+        if *mode == Mode::Highlights && lesson.course.is_some() {
             return self.end_film();
         }
         if !lesson.tells_story() {

@@ -12,10 +12,10 @@ use crate::view::events::step_index::Track;
 use crate::world::TopologyError;
 
 use super::Player;
-use super::film::Spot;
+use super::film::Cursor;
 use super::lesson::LessonState;
 use super::playback::{Mode, Playback};
-use super::timeline::Strand;
+use super::timeline::BranchState;
 
 /// The lesson as its author plays it.
 #[derive(Debug, Clone)]
@@ -197,7 +197,7 @@ impl Playback {
     /// Checks what has happened in the lesson since its log had `marks` entries. If it differs from the
     /// author's course, the lesson continues in the author's world: then returns whether an open task must
     /// be done there.
-    pub(super) fn changes_world(&mut self, marks: usize, since: Spot) -> Option<bool> {
+    pub(super) fn changes_world(&mut self, marks: usize, since: Cursor) -> Option<bool> {
         let Self { timeline, lesson, .. } = self;
         if !lesson.is_learners() || !lesson.is_on_course(timeline) {
             return None;
@@ -248,7 +248,7 @@ impl Playback {
 
     /// Continues in the author's world from the point where the learner's log had `marks` entries. Undo
     /// restores the learner's world at `left`. Returns false if the author never gets to that point.
-    fn change_world(&mut self, marks: usize, left: Spot) -> bool {
+    fn change_world(&mut self, marks: usize, left: Cursor) -> bool {
         self.lesson.meet_author();
         let Some(play) = self.lesson.play() else { return false };
         let mut step = 0;
@@ -282,7 +282,7 @@ impl Playback {
         let (history, track) = (history.clone(), author.track.fork(position));
         self.timeline.history.adopt(&history, position);
         self.timeline.history.idle_until(at);
-        self.timeline.strands.push(Strand::of(track));
+        self.timeline.strands.push(BranchState::of(track));
         self.timeline.refilter();
         let (branch, stop) = (self.timeline.history.current(), self.timeline.spot());
         own.cut(marks);

@@ -22,7 +22,7 @@ impl Player {
         let mut place = lesson.place(timeline)?;
         let (mut branch, mut position) = (timeline.history.current(), timeline.world().position());
         // A step that is still being shown begins again.
-        let is_shown = self.playback.mode != Mode::Film || place.left.is_some();
+        let is_shown = self.playback.mode != Mode::Highlights || place.left.is_some();
         let before = if is_shown { None } else { course.play.before_step() };
         let play = before.as_ref().unwrap_or(&course.play);
         if place.left.is_none() {
@@ -79,7 +79,7 @@ mod tests {
     }
 
     fn panel(player: &mut Player) -> LessonView {
-        (*player.frame().lesson.unwrap()).clone()
+        (*player.view_model().lesson.unwrap()).clone()
     }
 
     fn reloaded(player: &Player, lesson: &Arc<Lesson>) -> Player {

@@ -146,7 +146,7 @@ mod tests {
         assert_eq!(again.world().digest(), player.world().digest());
         again.command(PlayerCommand::Last);
         assert_eq!(again.world().digest(), end);
-        assert_eq!(again.frame().notice, None);
+        assert_eq!(again.view_model().notice, None);
     }
 
     #[test]
@@ -177,15 +177,15 @@ mod tests {
         let link = link_of(&player).from_start(0);
         let mut player = Player::replay(link.world().unwrap(), &link.inputs(), Some(link.position));
         player.command(PlayerCommand::NextPart);
-        let (position, text) = (player.world().position(), player.frame().caption.text());
+        let (position, text) = (player.world().position(), player.view_model().caption.text());
         assert_eq!(text, "cli publishes a task.");
         player.command(PlayerCommand::Act(CRASH.at("worker-1")));
         while player.tick(16.0) {}
-        assert!(player.frame().notice.is_some_and(|notice| notice.contains("Page down")));
+        assert!(player.view_model().notice.is_some_and(|notice| notice.contains("Page down")));
         let (kept, left) = player.playback.left_script().unwrap();
         assert_eq!((kept, left), (&*link.inputs(), position));
         player.command(PlayerCommand::NextPart);
-        assert_eq!((player.world().position(), player.frame().notice), (position, None));
+        assert_eq!((player.world().position(), player.view_model().notice), (position, None));
         // So it does after the last thing that was prepared, and there the talk ends.
         for _ in 0..2 {
             player.command(PlayerCommand::Last);
@@ -195,9 +195,9 @@ mod tests {
         let end = player.world().position();
         player.command(PlayerCommand::Act(CRASH.at("worker-2")));
         while player.tick(16.0) {}
-        assert!(player.frame().notice.is_some() && player.world().position() > end);
+        assert!(player.view_model().notice.is_some() && player.world().position() > end);
         player.command(PlayerCommand::NextPart);
-        assert_eq!((player.world().position(), player.frame().notice), (end, None));
+        assert_eq!((player.world().position(), player.view_model().notice), (end, None));
     }
 
     #[test]
@@ -212,6 +212,6 @@ mod tests {
         let other = Link::new(link.scene, &[], session.playback.timeline.history.head());
         let mut player = Player::restore(&other, 0, false).unwrap();
         while player.tick(16.0) {}
-        assert_eq!(player.frame().notice.as_deref(), Some(OTHERWISE));
+        assert_eq!(player.view_model().notice.as_deref(), Some(OTHERWISE));
     }
 }

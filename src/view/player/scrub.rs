@@ -3,7 +3,7 @@
 use crate::kernel::BranchId;
 use crate::view::base::format::clock;
 use crate::view::caption::describe_input;
-use crate::view::model::{BranchInfo, Bucket, Busy, Milestone, Transport};
+use crate::view::model::{BranchInfo, Busy, Milestone, PlaybackView, ScrubberBar};
 use crate::view::query::files;
 
 use super::playback::{Goal, Mode, Playback};
@@ -12,7 +12,7 @@ use super::timeline::Timeline;
 /// The most bars on the scrubber.
 const BUCKETS: usize = 96;
 
-impl Transport {
+impl PlaybackView {
     /// Returns the state of the transport.
     pub(super) fn of(playback: &Playback) -> Self {
         let (timeline, history) = (&playback.timeline, &playback.timeline.history);
@@ -20,7 +20,7 @@ impl Transport {
         let (clock, clock_rest) = clock(world.now());
         let hop = timeline.hop_number();
         Self {
-            playing: matches!(playback.mode, Mode::Play | Mode::Hop | Mode::Film),
+            playing: matches!(playback.mode, Mode::Play | Mode::Hop | Mode::Highlights),
             busy: Busy::of(playback),
             clock,
             clock_rest,
@@ -91,12 +91,12 @@ impl Timeline {
         (hop as f64 + way) / hops as f64
     }
 
-    fn buckets(&self, here: usize) -> Vec<Bucket> {
+    fn buckets(&self, here: usize) -> Vec<ScrubberBar> {
         let hops = self.hops();
         let bars = hops.len().min(BUCKETS);
         let place = |n: usize| (n + 1) as f64 / bars as f64;
-        let new = |n| Bucket { place: place(n), ..Bucket::default() };
-        let mut buckets: Vec<Bucket> = (0..bars).map(new).collect();
+        let new = |n| ScrubberBar { place: place(n), ..ScrubberBar::default() };
+        let mut buckets: Vec<ScrubberBar> = (0..bars).map(new).collect();
         let mut events = vec![0_u64; bars];
         for (n, hop) in hops.iter().enumerate() {
             let bar = n * bars / hops.len();

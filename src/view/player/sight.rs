@@ -2,18 +2,18 @@
 
 use crate::kernel::{EventKind, ProcId, Span, Time};
 use crate::view::events::step_index::Hop;
-use crate::view::layout::Places;
+use crate::view::layout::Slots;
 use crate::view::stage::motion::Flight;
 use crate::world::World;
 
 /// Returns whether two processes belong to the same folded cluster.
-fn are_inside(world: &World, places: &Places, a: ProcId, b: ProcId) -> bool {
+fn are_inside(world: &World, places: &Slots, a: ProcId, b: ProcId) -> bool {
     let (one, other) = (world.cluster_of(a), world.cluster_of(b));
     one == other && one.is_some_and(|cluster| places.is_folded(cluster))
 }
 
 /// Returns the latency of the next arrival that can be followed by eye.
-pub(super) fn next_in_sight(world: &World, places: &Places, flights: &[Flight]) -> Option<Span> {
+pub(super) fn next_in_sight(world: &World, places: &Slots, flights: &[Flight]) -> Option<Span> {
     let trace = world.sim().trace();
     let flights = flights.iter().filter(|flight| {
         let to = match trace.get(flight.sent).map(|event| (event.place, &event.kind)) {
@@ -28,7 +28,7 @@ pub(super) fn next_in_sight(world: &World, places: &Places, flights: &[Flight]) 
 }
 
 /// Returns whether all of a hop happened inside folded clusters.
-pub(super) fn is_out_of_sight(world: &World, places: &Places, hop: Hop) -> bool {
+pub(super) fn is_out_of_sight(world: &World, places: &Slots, hop: Hop) -> bool {
     let mut events = world.sim().trace().since(hop.first);
     !hop.input
         && !hop.fault

@@ -4,13 +4,13 @@
 use std::collections::BTreeSet;
 
 use crate::kernel::EventId;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::caption;
 use crate::view::events::step_index::Hop;
 use crate::view::query::causes::causes;
 
 use super::Player;
-use super::film::{Scene, Spot};
+use super::film::{Cursor, Scene};
 use super::lookahead::Until;
 use super::timeline::Timeline;
 
@@ -54,24 +54,24 @@ impl Player {
     pub fn story_of(&self, position: u64) -> Option<String> {
         let timeline = &self.playback.timeline;
         let hop = timeline.hops().iter().find(|hop| hop.position == position)?;
-        Some(caption::hop(Cast::new(timeline.history.head()), hop).text())
+        Some(caption::hop(Names::new(timeline.history.head()), hop).text())
     }
 }
 
 impl Timeline {
     /// Returns whether the current moment is a milestone that was reached after `from`.
-    pub(super) fn is_at_milestone(&self, from: Spot) -> bool {
+    pub(super) fn is_at_milestone(&self, from: Cursor) -> bool {
         let here = self.world().position();
         here > from.position && self.hop().is_some_and(|hop| hop.milestone && hop.position == here)
     }
 
     /// Keeps only the scenes that lead to the last one.
     pub(super) fn keep_causes(&self, scenes: &mut Vec<Scene>) {
-        let cast = Cast::new(self.world());
+        let names = Names::new(self.world());
         let Some(last) = scenes.last().map(|scene| scene.hop) else { return };
         let events = (last.first.0..last.end.0).map(EventId);
         let all: BTreeSet<EventId> =
-            events.flat_map(|event| causes(cast, event)).map(|event| event.id).collect();
+            events.flat_map(|event| causes(names, event)).map(|event| event.id).collect();
         scenes.retain(|Scene { hop, .. }| {
             let is_hop = hop.class.is_some() || hop.milestone;
             is_hop && all.iter().any(|id| hop.first <= *id && *id < hop.end)

@@ -18,7 +18,7 @@ fn player(topology: Topology) -> Player {
 fn step(player: &mut Player) -> String {
     player.command(PlayerCommand::StepForward);
     settle(player);
-    player.frame().caption.text()
+    player.view_model().caption.text()
 }
 
 fn settle(player: &mut Player) {
@@ -110,7 +110,7 @@ fn an_order_is_stored_acknowledged_and_copied() {
     let mut back = Vec::new();
     for _ in 0..2 {
         player.command(PlayerCommand::StepBack);
-        back.push(player.frame().caption.text());
+        back.push(player.view_model().caption.text());
     }
     assert_eq!(back, [seen[1].clone(), seen[0].clone()]);
 }
@@ -169,7 +169,7 @@ fn nothing_starts_the_clock_while_somebody_steps() {
     assert_eq!(player.world().now(), now);
     player.command(PlayerCommand::Play);
     publish(&mut player);
-    assert!(player.frame().transport.playing, "after Play, time passes again");
+    assert!(player.view_model().playback.playing, "after Play, time passes again");
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn page_down_steps_after_typing_too() {
     let mut player = player(one_order());
     player.enter("nats pub -J orders.new mine");
     player.tick(16.0);
-    assert!(player.frame().transport.playing);
+    assert!(player.view_model().playback.playing);
     player.command(PlayerCommand::NextPart);
     settle(&mut player);
     let now = player.world().now();
@@ -240,7 +240,7 @@ fn a_typed_command_ends_the_wait_for_a_condition() {
     assert!(matches!(player.playback.mode, Mode::Run(_)));
     player.enter("nats pub -J orders.new mine");
     settle(&mut player);
-    assert_eq!(player.frame().notice, None);
+    assert_eq!(player.view_model().notice, None);
     let printed = player.printed();
     assert_eq!(printed.last().unwrap().0.line, "nats pub -J orders.new mine");
 }
@@ -255,12 +255,14 @@ fn it_runs_until_a_condition_holds() {
     player.enter("until stream us-east/ORDERS leader != none");
     settle(&mut player);
     assert!(player.world().stream(0, "ORDERS").unwrap().leader().is_some());
-    assert_eq!(player.frame().notice, None);
+    assert_eq!(player.view_model().notice, None);
     // What does not happen is told, and no time is lost with it.
     let now = player.world().now();
     player.enter("until event redelivered");
     settle(&mut player);
-    assert!(player.frame().notice.is_some_and(|notice| notice.contains("a task is redelivered")));
+    assert!(
+        player.view_model().notice.is_some_and(|notice| notice.contains("a task is redelivered"))
+    );
     assert_eq!(player.world().now(), now);
     player.enter("until stream ORDERS");
     let printed = player.printed();

@@ -29,8 +29,8 @@ fn hop_to_end(player: &mut Player) -> Vec<(u64, u64, String)> {
         if player.world().position() == before {
             return seen;
         }
-        let frame = player.frame();
-        seen.push((player.world().position(), player.world().digest(), frame.caption.text()));
+        let model = player.view_model();
+        seen.push((player.world().position(), player.world().digest(), model.caption.text()));
     }
     panic!("it never comes to rest: {seen:#?}");
 }
@@ -110,7 +110,7 @@ fn an_order_is_followed_hop_by_hop_and_back() {
     assert_eq!(player.world().digest(), pressed, "the press is a hop of its own");
     player.command(PlayerCommand::HopBack);
     assert_eq!(player.world().digest(), start);
-    assert!(!player.frame().transport.can_back);
+    assert!(!player.view_model().playback.can_back);
     assert_eq!(messages(&player), 0);
 }
 
@@ -126,44 +126,44 @@ fn any_hop_can_be_sought_in_any_order() {
         let (position, digest, caption) = &there[rng.below(there.len() as u64) as usize];
         player.command(PlayerCommand::SeekPosition(*position));
         assert_eq!(player.world().digest(), *digest);
-        assert_eq!(player.frame().caption.text(), *caption);
+        assert_eq!(player.view_model().caption.text(), *caption);
     }
     player.command(PlayerCommand::SeekFraction(1.0));
-    assert!(player.frame().transport.at_head);
+    assert!(player.view_model().playback.at_head);
     player.command(PlayerCommand::SeekFraction(0.0));
-    assert_eq!(player.frame().transport.fraction, 0.0);
-    let frame = player.frame();
+    assert_eq!(player.view_model().playback.fraction, 0.0);
+    let model = player.view_model();
     assert!(
-        frame.diagram.arrows.iter().all(|arrow| arrow.future),
+        model.diagram.arrows.iter().all(|arrow| arrow.future),
         "what is known to come is shown"
     );
-    assert!(!frame.diagram.arrows.is_empty());
+    assert!(!model.diagram.arrows.is_empty());
 }
 
 #[test]
 fn playing_shows_every_hop_slowly_and_comes_to_rest() {
     let mut player = Player::new(World::new(one_order()).unwrap());
     press(&mut player);
-    assert!(player.frame().transport.playing, "what was asked for plays by itself");
+    assert!(player.view_model().playback.playing, "what was asked for plays by itself");
     let (mut ms, mut most_packets, mut captions) = (0.0, 0, Vec::new());
     while player.tick(16.0) {
         ms += 16.0;
         assert!(ms < 60_000.0, "it never comes to rest");
-        let frame = player.frame();
-        most_packets = most_packets.max(frame.motion.packets.len());
-        for packet in &frame.motion.packets {
+        let model = player.view_model();
+        most_packets = most_packets.max(model.motion.packets.len());
+        for packet in &model.motion.packets {
             assert!((0.0..=1.0).contains(&packet.progress));
-            let view = frame.stage.view;
+            let view = model.stage.view;
             assert!(view.contains(&Rect::new(packet.at.x, packet.at.y, 0.0, 0.0)));
         }
-        if captions.last() != Some(&frame.caption.text()) {
-            captions.push(frame.caption.text());
+        if captions.last() != Some(&model.caption.text()) {
+            captions.push(model.caption.text());
         }
     }
     assert!(most_packets >= 2, "{most_packets}");
     assert!(ms > 2_000.0, "{ms} ms are too short to follow");
     assert!(captions.len() >= 6, "{captions:#?}");
-    let transport = player.frame().transport;
+    let transport = player.view_model().playback;
     assert!(!transport.playing && transport.at_rest && transport.at_head);
     assert!(!player.is_active(), "no animation frames at rest");
 }
@@ -181,7 +181,7 @@ fn acting_in_the_past_keeps_both_pasts() {
     let half = player.world().digest();
     press(&mut player);
     hop_to_end(&mut player);
-    let branches = player.frame().transport.branches;
+    let branches = player.view_model().playback.branches;
     assert_eq!(branches.len(), 2);
     assert!(branches[1].current && branches[1].from.is_some());
     assert!(branches[1].what.contains("checkout publishes orders.new"), "{}", branches[1].what);
@@ -202,7 +202,7 @@ fn stepping_over_ends_with_the_operation_and_running_idle_with_all() {
     press(&mut player);
     player.command(PlayerCommand::StepOver);
     settle(&mut player);
-    assert!(player.frame().caption.text().contains("gets the ack"));
+    assert!(player.view_model().caption.text().contains("gets the ack"));
     assert_eq!(player.world().open_ops(), 0);
     press(&mut player);
     player.command(PlayerCommand::RunToIdle);
@@ -218,16 +218,16 @@ fn a_killed_leader_is_told_and_drawn() {
     let leader = player.world().stream(0, "ORDERS").unwrap().leader().unwrap();
     let process = player.world().name(leader).to_owned();
     player.command(PlayerCommand::Act(CRASH.at(process)));
-    assert!(player.frame().caption.fault);
+    assert!(player.view_model().caption.fault);
     let captions: Vec<String> = hop_to_end(&mut player).into_iter().map(|(.., c)| c).collect();
     assert!(captions.iter().any(|caption| caption.contains("has a majority")), "{captions:#?}");
-    let frame = player.frame();
-    let dead = frame.stage.servers.iter().find(|hex| hex.process == leader).unwrap();
+    let model = player.view_model();
+    let dead = model.stage.servers.iter().find(|hex| hex.process == leader).unwrap();
     assert_eq!(dead.state, crate::view::model::UpState::Down);
-    assert!(!dead.crowned && frame.stage.servers.iter().any(|hex| hex.crowned));
-    let lane = frame.diagram.lanes.iter().find(|lane| lane.process == Some(leader)).unwrap();
+    assert!(!dead.crowned && model.stage.servers.iter().any(|hex| hex.crowned));
+    let lane = model.diagram.lanes.iter().find(|lane| lane.process == Some(leader)).unwrap();
     assert_eq!(lane.down.len(), 1);
-    assert!(frame.stage.summary.contains("down"), "{}", frame.stage.summary);
+    assert!(model.stage.summary.contains("down"), "{}", model.stage.summary);
 }
 
 #[test]
@@ -236,9 +236,9 @@ fn wrong_inputs_are_told_and_change_nothing() {
     let before = player.world().digest();
     let process = "us-east/n9".to_owned();
     player.command(PlayerCommand::Act(CRASH.at(process)));
-    assert!(player.frame().notice.is_some_and(|notice| notice.contains("n9")));
+    assert!(player.view_model().notice.is_some_and(|notice| notice.contains("n9")));
     assert_eq!(player.world().digest(), before);
-    assert!(!player.frame().transport.can_undo);
+    assert!(!player.view_model().playback.can_undo);
 }
 
 #[test]
@@ -285,24 +285,24 @@ fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() 
         let mut seen = [0; 3];
         player.command(PlayerCommand::Last);
         for _ in 0..40 {
-            let frame = player.frame();
-            seen[0] += frame.motion.packets.iter().filter(|packet| inner(packet.class)).count();
-            seen[1] += frame.diagram.arrows.iter().filter(|arrow| inner(arrow.class)).count();
-            seen[2] += frame.wire.iter().filter(|line| inner(line.class)).count();
+            let model = player.view_model();
+            seen[0] += model.motion.packets.iter().filter(|packet| inner(packet.class)).count();
+            seen[1] += model.diagram.arrows.iter().filter(|arrow| inner(arrow.class)).count();
+            seen[2] += model.wire.iter().filter(|line| inner(line.class)).count();
             player.command(PlayerCommand::HopBack);
         }
         seen
     };
-    assert_eq!(player.frame().inner, Some(false), "hidden where there are several clusters");
+    assert_eq!(player.view_model().inner, Some(false), "hidden where there are several clusters");
     assert_eq!(seen(&mut player), [0; 3]);
     player.command(PlayerCommand::ToggleInner);
-    assert_eq!(player.frame().inner, Some(true));
+    assert_eq!(player.view_model().inner, Some(true));
     assert!(seen(&mut player).iter().all(|n| *n > 0));
     player.command(PlayerCommand::ShowClass(Class::Vote, false));
-    assert_eq!(player.frame().inner, None);
+    assert_eq!(player.view_model().inner, None);
     // If only some of the classes are shown, the first toggle shows all of them.
     player.command(PlayerCommand::ToggleInner);
-    assert_eq!(player.frame().inner, Some(true));
+    assert_eq!(player.view_model().inner, Some(true));
     player.command(PlayerCommand::ToggleInner);
     assert_eq!(seen(&mut player), [0; 3]);
 }
@@ -311,10 +311,10 @@ fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() 
 fn announcements_are_at_least_half_a_second_apart() {
     let mut player = Player::new(World::new(one_order()).unwrap());
     press(&mut player);
-    let (mut last, mut since) = (player.frame().announcement.serial, 0.0);
+    let (mut last, mut since) = (player.view_model().announcement.serial, 0.0);
     while player.tick(10.0) {
         since += 10.0;
-        let serial = player.frame().announcement.serial;
+        let serial = player.view_model().announcement.serial;
         if serial != last {
             assert!(serial == last + 1 && (last == 0 || since >= ANNOUNCE_MS), "{since} ms");
             (last, since) = (serial, 0.0);
@@ -331,7 +331,7 @@ fn the_diagram_stays_small_and_its_arrows_on_their_lanes() {
         player.command(PlayerCommand::RunToIdle);
         settle(&mut player);
     }
-    let diagram = player.frame().diagram;
+    let diagram = player.view_model().diagram;
     let nodes = diagram.arrows.len() * 4 + diagram.marks.len() * 2 + diagram.lanes.len() * 2;
     assert!(nodes + diagram.ticks.len() * 2 <= 1_500, "{nodes} nodes");
     assert!(diagram.truncated.is_some(), "what is left out is told");
@@ -355,7 +355,7 @@ fn why_leads_from_an_acknowledgement_back_to_the_press() {
     let hop = player.playback.timeline.hops().last().copied().unwrap();
     let ended = hop.end.0 - 1;
     player.command(PlayerCommand::Select(Some(Entity::Event(EventId(ended)))));
-    let inspection = player.frame().inspection.unwrap();
+    let inspection = player.view_model().inspection.unwrap();
     let why = inspection.tabs.iter().flat_map(|tab| &tab.sections).find_map(|s| match s {
         Section::Why(reasons) => Some(reasons.clone()),
         _ => None,
@@ -373,12 +373,12 @@ fn every_event_has_a_sentence_and_a_reason() {
     press(&mut player);
     hop_to_end(&mut player);
     let world = player.world();
-    let cast = crate::view::base::names::Cast::new(world);
+    let names = crate::view::base::names::Names::new(world);
     for event in world.sim().trace().iter() {
-        let text = crate::view::caption::event(cast, event).text();
+        let text = crate::view::caption::event(names, event).text();
         assert!(text.len() > 8 && !text.contains("Something"), "{text:?} for {event:?}");
         if !matches!(event.kind, EventKind::Input(_) | EventKind::Started | EventKind::Timer(_)) {
-            assert!(crate::view::query::causes::causes(cast, event.id).count() > 1, "{event:?}");
+            assert!(crate::view::query::causes::causes(names, event.id).count() > 1, "{event:?}");
         }
     }
 }

@@ -7,20 +7,20 @@ use crate::view::events::filter::Filter;
 use crate::view::events::step_index::{Hop, Track};
 use crate::world::{History, Input, KEYFRAME_INTERVAL, Note, World};
 
-use super::film::{Film, Spot};
+use super::film::{Cursor, Highlights};
 
 /// The console's default client, for lines that name no other.
 const CONSOLE: &str = "cli";
 
 /// The player's state for a branch.
 #[derive(Debug, Clone)]
-pub(super) struct Strand {
+pub(super) struct BranchState {
     pub(super) track: Track,
     pub(super) console: Session,
-    pub(super) films: Vec<Film>,
+    pub(super) films: Vec<Highlights>,
 }
 
-impl Strand {
+impl BranchState {
     /// Creates the state of a branch with these hops and an empty console.
     pub(super) fn of(track: Track) -> Self {
         Self { track, console: Session::new(CONSOLE), films: Vec::new() }
@@ -40,7 +40,7 @@ impl Strand {
 pub struct Timeline {
     pub(crate) history: History,
     /// The state of each branch.
-    pub(super) strands: Vec<Strand>,
+    pub(super) strands: Vec<BranchState>,
     /// The lines typed before, on any branch.
     pub(super) lines: LineHistory,
     /// The classes of traffic that are shown, and count as hops.
@@ -54,7 +54,7 @@ pub struct Timeline {
 impl Timeline {
     pub(super) fn new(world: World) -> Self {
         Self {
-            strands: vec![Strand::of(Track::new(&world))],
+            strands: vec![BranchState::of(Track::new(&world))],
             lines: LineHistory::default(),
             filter: Filter::for_clusters(world.topology().clusters.len()),
             history: History::new(world, KEYFRAME_INTERVAL),
@@ -84,12 +84,12 @@ impl Timeline {
     }
 
     /// Returns the current moment.
-    pub(super) fn spot(&self) -> Spot {
-        Spot { position: self.world().position(), at: self.world().now() }
+    pub(super) fn spot(&self) -> Cursor {
+        Cursor { position: self.world().position(), at: self.world().now() }
     }
 
     /// Goes to a moment of this branch.
-    pub(super) fn go_to(&mut self, spot: Spot) {
+    pub(super) fn go_to(&mut self, spot: Cursor) {
         self.history.seek(spot.position);
         self.history.idle_until(spot.at);
     }
@@ -101,13 +101,13 @@ impl Timeline {
     }
 
     /// Returns the state of the current branch.
-    pub(super) fn strand(&self) -> &Strand {
+    pub(super) fn strand(&self) -> &BranchState {
         // There is a strand for every branch; the first is always there.
         let current = self.history.current().0.min(self.strands.len() - 1);
         &self.strands[current]
     }
 
-    pub(super) fn strand_mut(&mut self) -> Option<&mut Strand> {
+    pub(super) fn strand_mut(&mut self) -> Option<&mut BranchState> {
         self.strands.get_mut(self.history.current().0)
     }
 
@@ -193,7 +193,7 @@ impl Timeline {
     }
 
     /// Adds a film to those of this branch, and removes those that end after it begins.
-    pub(super) fn keep(&mut self, film: Film) {
+    pub(super) fn keep(&mut self, film: Highlights) {
         let Some(strand) = self.strand_mut() else { return };
         strand.films.retain(|kept| kept.to.position <= film.from.position);
         strand.films.push(film);
@@ -206,15 +206,15 @@ impl Timeline {
     pub(super) fn films_since(
         &self,
         position: u64,
-    ) -> impl DoubleEndedIterator<Item = (usize, &Film)> {
-        let is_since = move |film: &Film| {
+    ) -> impl DoubleEndedIterator<Item = (usize, &Highlights)> {
+        let is_since = move |film: &Highlights| {
             film.has_moments() && film.from.position >= position && film.to.position > position
         };
         self.strand().films.iter().enumerate().filter(move |(_, film)| is_since(film))
     }
 
     /// Returns the shown film.
-    pub(super) fn film_mut(&mut self) -> Option<&mut Film> {
+    pub(super) fn film_mut(&mut self) -> Option<&mut Highlights> {
         let shown = self.shown;
         self.strand_mut()?.films.get_mut(shown)
     }

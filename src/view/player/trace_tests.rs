@@ -23,9 +23,9 @@ fn the_way_of_a_traced_message_lights_up_and_is_told() {
     let mut seen: Vec<(String, usize)> = Vec::new();
     let mut flies = false;
     while player.playback.mode != Mode::Play && player.is_active() {
-        let frame = player.frame();
-        flies |= frame.motion.packets.iter().any(|packet| packet.highlighted);
-        let now = (frame.caption.text(), lit(&frame.stage).len());
+        let model = player.view_model();
+        flies |= model.motion.packets.iter().any(|packet| packet.highlighted);
+        let now = (model.caption.text(), lit(&model.stage).len());
         if seen.last() != Some(&now) {
             seen.push(now);
         }
@@ -39,9 +39,9 @@ fn the_way_of_a_traced_message_lights_up_and_is_told() {
     ] {
         assert!(seen.contains(&(caption.to_owned(), count)), "{caption} {count}: {seen:#?}");
     }
-    let frame = player.frame();
+    let model = player.view_model();
     assert_eq!(
-        frame.caption.text(),
+        model.caption.text(),
         "The trace of orders.new leads from cli to n2, from n2 to n3 and to ORDERS, from n3 to audit."
     );
     let whole = [
@@ -52,15 +52,15 @@ fn the_way_of_a_traced_message_lights_up_and_is_told() {
         "cli - us-east/n2",
         "us-east/n2 - us-east/n3",
     ];
-    assert_eq!(lit(&frame.stage), whole);
+    assert_eq!(lit(&model.stage), whole);
     // The next trace replaces it.
     player.enter("nats trace nobody");
     while player.playback.mode != Mode::Play && player.is_active() {
         player.tick(16.0);
     }
-    let frame = player.frame();
+    let model = player.view_model();
     let nowhere = "The trace of nobody leads from cli to n2 and no further: no subscriber or stream \
                    wants it.";
-    assert_eq!(frame.caption.text(), nowhere);
-    assert_eq!(lit(&frame.stage), ["cli", "cli - us-east/n2"]);
+    assert_eq!(model.caption.text(), nowhere);
+    assert_eq!(lit(&model.stage), ["cli", "cli - us-east/n2"]);
 }

@@ -6,7 +6,7 @@ use crate::view::actions::run_until::suggestions;
 use crate::world::World;
 
 use super::Player;
-use super::film::Spot;
+use super::film::Cursor;
 use super::playback::{Goal, Mode, Playback};
 
 /// The longest virtual time of such a run.
@@ -20,7 +20,7 @@ pub(super) struct Wanted {
     condition: Condition,
     context: Context,
     /// The moment at which the run began.
-    from: Spot,
+    from: Cursor,
     /// True if nothing was known after that moment.
     was_at_head: bool,
     /// The number of events that were checked.

@@ -6,7 +6,7 @@ use crate::kernel::Time;
 use crate::view::actions::faults;
 use crate::view::actions::link_sliders;
 use crate::view::base::entity::Entity;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::caption;
 use crate::view::diagram::lanes::Folds;
@@ -16,11 +16,11 @@ use crate::view::events::related::Related;
 use crate::view::events::step_index::Hop;
 use crate::view::events::wire;
 use crate::view::inspect::{self, FEW_ROWS};
-use crate::view::layout::{Layout, Places};
+use crate::view::layout::{Layout, Slots};
 use crate::view::model::lesson::LessonView;
 use crate::view::model::{
-    Caption, Diagram, Faults, Frame, Inspection, LayoutHints, Motion, Stage, Status, Transport,
-    Tuner, WireLine,
+    Caption, Diagram, Faults, Inspection, LayoutHints, LinkSliders, Motion, PlaybackView, Stage,
+    Status, ViewModel, WireLine,
 };
 use crate::view::stage;
 use crate::view::stage::ack_timers;
@@ -50,14 +50,14 @@ pub struct ViewState {
     plain: Vec<Entity>,
     /// The clusters whose lanes in the diagram were folded or unfolded by hand.
     pub(super) folds: Folds,
-    pub(super) places: Places,
+    pub(super) places: Slots,
     /// The number of rows shown of a long list in the inspector.
     pub(super) rows: usize,
     pub(super) cache: Cache,
 }
 
 impl Player {
-    pub(super) fn show(&mut self) -> Frame {
+    pub(super) fn show(&mut self) -> ViewModel {
         let Self { playback, view, .. } = self;
         let stage = view.stage(&playback.timeline);
         let motion = view.motion(playback, &stage);
@@ -72,11 +72,11 @@ impl Player {
         };
         // The exact sentence is shown only where it differs from the story.
         let details = details.filter(|exact| exact.text() != caption.text());
-        let playing = playback.mode == Mode::Film;
+        let playing = playback.mode == Mode::Highlights;
         let film = lesson.course.as_ref().and_then(|_| lesson.film(timeline, playback.mode));
         let over = !playing && timeline.history.at_head() && lesson.is_calm(timeline);
         let world = timeline.world();
-        Frame {
+        ViewModel {
             motion,
             diagram,
             caption,
@@ -84,9 +84,9 @@ impl Player {
             wire: view.wire(timeline),
             inspection: view.inspection(timeline),
             lesson: view.lesson_panel(playback),
-            film: film.map(|film| film.view(world.position(), playing, over)),
-            tuner: view.tuner(timeline, &stage),
-            transport: Transport::of(playback),
+            highlights: film.map(|film| film.view(world.position(), playing, over)),
+            sliders: view.tuner(timeline, &stage),
+            playback: PlaybackView::of(playback),
             classes: timeline.classes(),
             inner: timeline.filter.inner(),
             faults: view.faults(timeline),
@@ -108,7 +108,7 @@ impl Player {
 impl ViewState {
     pub(super) fn new(topology: &Topology) -> Self {
         let clusters = topology.clusters.iter().map(|cluster| cluster.servers.len());
-        let places = Places::new(clusters).with_hub(hub(topology));
+        let places = Slots::new(clusters).with_hub(hub(topology));
         Self { places, rows: FEW_ROWS, ..Self::default() }
     }
 
@@ -194,18 +194,18 @@ impl ViewState {
         let is_outer = |hop: &&Hop| hop.class.is_some_and(|class| !Class::INNER.contains(&class));
         let told = effects().find(|hop| hop.milestone);
         if let Some(effect) = told.or_else(|| effects().find(is_outer)) {
-            return caption::hop(Cast::new(world), effect);
+            return caption::hop(Names::new(world), effect);
         }
         self.cache.caption.get(key, || {
-            let cast = Cast::new(world);
+            let names = Names::new(world);
             match hop {
                 // An audience gets the plain story.
                 Some(hop) if hop.milestone && timeline.script.is_some() => {
-                    let story = caption::story(cast, &hop);
-                    story.map_or_else(|| caption::hop(cast, &hop), |story| story.caption)
+                    let story = caption::story(names, &hop);
+                    story.map_or_else(|| caption::hop(names, &hop), |story| story.caption)
                 }
-                Some(hop) => caption::hop(cast, &hop),
-                None => caption::beginning(cast, timeline.script.is_none()),
+                Some(hop) => caption::hop(names, &hop),
+                None => caption::beginning(names, timeline.script.is_none()),
             }
         })
     }
@@ -213,7 +213,7 @@ impl ViewState {
     fn motion(&self, playback: &mut Playback, stage: &Stage) -> Motion {
         let Playback { timeline, clock, signals, .. } = playback;
         let mut flights = clock.flights(timeline).to_vec();
-        if playback.lesson.tells_story() && playback.mode != Mode::Film {
+        if playback.lesson.tells_story() && playback.mode != Mode::Highlights {
             // While a lesson rests, frames still in flight don't belong to its story.
             flights.retain(|flight| flight.arrives == Time::MAX);
         }
@@ -243,7 +243,7 @@ impl ViewState {
         let track = &timeline.strand().track;
         let (selection, hover) = (&self.selection, &self.hover);
         self.cache.wire.get(key, || {
-            let cast = Cast::new(world);
+            let names = Names::new(world);
             let selected = Related::new(world, selection);
             let pointed = Related::new(world, hover);
             let here = track.seen(world.sim().trace().len());
@@ -252,9 +252,9 @@ impl ViewState {
             let mut lines: Vec<WireLine> = sent
                 .take(WIRE_LINES)
                 .filter_map(|item| {
-                    let event = cast.event(item.event)?;
-                    let marked = [&selected, &pointed].iter().any(|r| r.event(cast, event.id));
-                    let line = wire::line(cast, event, marked)?;
+                    let event = names.event(item.event)?;
+                    let marked = [&selected, &pointed].iter().any(|r| r.event(names, event.id));
+                    let line = wire::line(names, event, marked)?;
                     let now = this.is_some_and(|hop| hop.first <= event.id && event.id < hop.end);
                     Some(WireLine { now, ..line })
                 })
@@ -299,7 +299,7 @@ impl ViewState {
     }
 
     /// Returns the sliders of the selected link.
-    fn tuner(&self, timeline: &Timeline, stage: &Stage) -> Option<Arc<Tuner>> {
+    fn tuner(&self, timeline: &Timeline, stage: &Stage) -> Option<Arc<LinkSliders>> {
         let Some(Entity::Link(a, b)) = self.selection else { return None };
         link_sliders::tuner(timeline.world(), stage, a, b).map(Arc::new)
     }

@@ -3,18 +3,18 @@
 use crate::kernel::{EventId, EventKind};
 use crate::world::Event;
 
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 
 /// Returns the causes of an event, itself first, back to an input, a fault or a timer. The cause of the timer
 /// is left out: that chain goes back to the beginning of the world.
-pub fn causes(cast: Cast<'_>, event: EventId) -> impl Iterator<Item = &Event> {
+pub fn causes(names: Names<'_>, event: EventId) -> impl Iterator<Item = &Event> {
     let mut ended = false;
-    cast.trace().causes(event).take_while(move |event| {
+    names.trace().causes(event).take_while(move |event| {
         !std::mem::replace(&mut ended, matches!(event.kind, EventKind::Timer(_)))
     })
 }
 
 /// Returns the first event in a chain of causes: the same for all events of one operation.
-pub fn root(cast: Cast<'_>, event: EventId) -> EventId {
-    causes(cast, event).last().map_or(event, |event| event.id)
+pub fn root(names: Names<'_>, event: EventId) -> EventId {
+    causes(names, event).last().map_or(event, |event| event.id)
 }

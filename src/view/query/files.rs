@@ -127,10 +127,10 @@ pub fn get(client: &str, bucket: &str, object: &str) -> Input {
 }
 
 /// An object's name and its chunks, or the reason why there are none.
-pub type Got = Result<(String, Vec<Bytes>), String>;
+pub type Download = Result<(String, Vec<Bytes>), String>;
 
 /// Returns the result of a download; none while it is under way.
-pub fn got(world: &World, process: ProcId, op: OpId) -> Option<Got> {
+pub fn download(world: &World, process: ProcId, op: OpId) -> Option<Download> {
     let record = world.client(process)?.op(op)?;
     Some(match record.outcome.as_deref()? {
         Outcome::Object(Ok(ObjectResult::Downloaded(got))) => {
@@ -221,7 +221,7 @@ mod tests {
         assert!(after.objects.contains(&("photo.png".to_owned(), 400_000, size(400_000))));
         let op = world.client(process).expect("a client").next_op();
         world.give(&get(&client, "assets", "photo.png")).expect("a good input");
-        assert!(got(&world, process, op).is_none());
+        assert!(download(&world, process, op).is_none());
         let mut seen = Vec::new();
         while world.open_ops() > 0 && world.step() {
             let now = panel(&world, Some(&store)).expect("a store");
@@ -230,7 +230,7 @@ mod tests {
         seen.dedup();
         let far = |done, all| ("Downloading photo.png".to_owned(), done, all);
         assert_eq!(seen, [far(0, 1), far(1, 4), far(2, 4), far(3, 4)]);
-        let (name, chunks) = got(&world, process, op).expect("an outcome").expect("an object");
+        let (name, chunks) = download(&world, process, op).expect("an outcome").expect("an object");
         assert_eq!((name.as_str(), chunks.concat()), ("photo.png", vec![9u8; 400_000]));
     }
 

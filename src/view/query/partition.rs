@@ -4,7 +4,7 @@ use crate::world::Fault;
 use crate::world::faults::{BLACK_HOLE, CUT};
 
 use crate::view::base::format::list;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 
 /// A partition.
 #[derive(Debug, Clone, PartialEq)]
@@ -16,7 +16,11 @@ pub(crate) struct Partition {
 }
 
 /// Returns the partitions among some faults, given by their indices.
-pub(crate) fn partitions(cast: Cast<'_>, faults: &[Fault], mut rest: Vec<usize>) -> Vec<Partition> {
+pub(crate) fn partitions(
+    names: Names<'_>,
+    faults: &[Fault],
+    mut rest: Vec<usize>,
+) -> Vec<Partition> {
     rest.retain(|n| {
         faults.get(*n).is_some_and(|fault| *fault.kind == CUT || *fault.kind == BLACK_HOLE)
     });
@@ -47,12 +51,12 @@ pub(crate) fn partitions(cast: Cast<'_>, faults: &[Fault], mut rest: Vec<usize>)
             }
         }
         let [one, other] = &sides;
-        if links.len() > 1 && is_complete(cast, faults, &links, &sides) {
+        if links.len() > 1 && is_complete(names, faults, &links, &sides) {
             let (few, many) = if one.len() <= other.len() { (one, other) } else { (other, one) };
             let names = |side: &[&str]| {
-                let id = |name: &&str| cast.world().process(name);
+                let id = |name: &&str| names.world().process(name);
                 let names: Vec<String> =
-                    side.iter().filter_map(id).map(|id| cast.name(id)).collect();
+                    side.iter().filter_map(id).map(|id| names.name(id)).collect();
                 list(&names)
             };
             let are = if few.len() == 1 { "is" } else { "are" };
@@ -72,8 +76,13 @@ fn ends(fault: &Fault) -> [&str; 2] {
 }
 
 /// Returns whether these are all links between two sides.
-fn is_complete(cast: Cast<'_>, faults: &[Fault], links: &[usize], sides: &[Vec<&str>; 2]) -> bool {
-    let world = cast.world();
+fn is_complete(
+    names: Names<'_>,
+    faults: &[Fault],
+    links: &[usize],
+    sides: &[Vec<&str>; 2],
+) -> bool {
+    let world = names.world();
     let [one, other] = sides;
     let is_cut = |a: &str, b: &str| {
         let mut own = links.iter().filter_map(|n| faults.get(*n)).map(ends);

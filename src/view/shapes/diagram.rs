@@ -9,12 +9,12 @@ use super::shape::{Shape, classes};
 /// Draws the whole diagram, lowest layer first.
 pub fn diagram(picture: &Diagram) -> Vec<Shape> {
     let (x, h) = (picture.cursor_x, picture.view.h);
-    let squeezes = picture.squeezes.iter().map(|squeeze| {
+    let idle_gaps = picture.idle_gaps.iter().map(|idle_gap| {
         // A gap between two adjacent ones shows that they are two.
-        let room = Rect::new(squeeze.x + 1.0, 0.0, squeeze.w - 2.0, h);
+        let room = Rect::new(idle_gap.x + 1.0, 0.0, idle_gap.w - 2.0, h);
         Shape::group("diagram__idle")
             .child(Shape::rect("diagram__squeeze", room, 0.0))
-            .children(squeeze.label.as_ref().map(Shape::label))
+            .children(idle_gap.label.as_ref().map(Shape::label))
     });
     let future = Rect::new(x, 0.0, picture.view.w - x, h);
     let now = [
@@ -33,7 +33,7 @@ pub fn diagram(picture: &Diagram) -> Vec<Shape> {
             if future { word.attr("opacity", "0.5") } else { word }
         });
     let parts = [
-        ("squeezes", squeezes.collect::<Vec<_>>()),
+        ("squeezes", idle_gaps.collect::<Vec<_>>()),
         ("lanes", picture.lanes.iter().map(|l| lane(picture, l)).collect()),
         ("arrows", picture.arrows.iter().map(arrow).collect()),
         ("marks", picture.marks.iter().map(mark).collect()),

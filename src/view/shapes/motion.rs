@@ -1,7 +1,7 @@
 //! Moving things: frames in flight, and arrivals that just happened.
 
 use crate::view::base::format::{px, rounded};
-use crate::view::model::{Motion, Packet, Point, Pulse, Rect, Ring, Running};
+use crate::view::model::{AckTimer, Countdown, Motion, Packet, Point, Pulse, Rect};
 use crate::view::{Entity, Shape as Form};
 
 use super::shape::{Shape, classes};
@@ -16,7 +16,7 @@ pub fn motion(motion: &Motion) -> Vec<Shape> {
 }
 
 /// Draws an outline that shrinks with the ack wait, and a dot for each earlier delivery.
-fn ring(ring: &Ring) -> Shape {
+fn ring(ring: &AckTimer) -> Shape {
     let rect = ring.rect.grow(1.5);
     let whole = Shape::rect("ring__whole", rect, 4.5);
     let left = Shape::rect("ring__left", rect, 4.5)
@@ -35,7 +35,7 @@ fn ring(ring: &Ring) -> Shape {
 }
 
 /// Draws a bar that shrinks, and the time left.
-fn expiry(running: &Running) -> Shape {
+fn expiry(running: &Countdown) -> Shape {
     let left = Rect { w: running.bar.w * running.left, ..running.bar };
     Shape::group("expiry")
         .key(format!("expiry {}", running.message.id()))

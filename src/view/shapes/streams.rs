@@ -3,7 +3,9 @@
 use crate::view::Entity;
 use crate::view::base::format::px;
 use crate::view::base::palette::Token;
-use crate::view::model::{Card, Cell, CellKind, ConsumerMark, Line, Point, Rect, Tape, ViewSwitch};
+use crate::view::model::{
+    Card, Cell, CellKind, ConsumerMark, Point, Rect, StreamLine, Tape, ViewSwitch,
+};
 
 use super::shape::{Shape, classes};
 
@@ -46,7 +48,7 @@ pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) 
 fn cell(cell: &Cell) -> Shape {
     let kind = match cell.kind {
         CellKind::Live => "cell live",
-        CellKind::Kept => "cell live kept",
+        CellKind::Retained => "cell live kept",
         CellKind::Gap => "cell gap",
         CellKind::Appended => "cell appended",
         CellKind::Lost => "cell lost",
@@ -59,7 +61,7 @@ fn cell(cell: &Cell) -> Shape {
     let tone = cell.tone.var();
     let plate = Shape::rect("cell__plate", cell.rect, 3.0);
     // A message that its origin has removed has a corner cut off.
-    let corner = (cell.kind == CellKind::Kept).then(|| {
+    let corner = (cell.kind == CellKind::Retained).then(|| {
         let (x, y) = (cell.rect.right() + 0.8, cell.rect.y - 0.8);
         Shape::path("cell__corner", format!("M{} {}h8v8z", px(x - 8.0), px(y)))
     });
@@ -78,7 +80,7 @@ fn cell(cell: &Cell) -> Shape {
 }
 
 /// Draws the contents of a stream in a summary: its newest messages, and text.
-fn line(line: &Line) -> Vec<Shape> {
+fn line(line: &StreamLine) -> Vec<Shape> {
     let mark =
         |(rect, tone): &(Rect, Token)| Shape::rect("mark", *rect, 1.5).attr("fill", tone.var());
     line.marks.iter().map(mark).chain(line.words.iter().map(Shape::label)).collect()

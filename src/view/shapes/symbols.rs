@@ -51,7 +51,7 @@ pub const fn sign_path(sign: Sign) -> (&'static str, &'static str) {
         Sign::Cut => ("M-7 0h4M3 0h4M-3-4v8M3-4v8", "sign fault"),
         Sign::Flow => ("M-7 0h9M1.5-3.5l5 3.5-5 3.5z", "sign flow"),
         Sign::Damaged => ("M-5-5h10V5H-5zM1.5-5l-3 4h3l-3 6", "sign fault marker"),
-        Sign::Kept => ("M-5-5h6l4 4v6h-10z", "sign flow"),
+        Sign::Retained => ("M-5-5h6l4 4v6h-10z", "sign flow"),
         Sign::Appended => ("M-5-5h10V5H-5z", "sign appended"),
         Sign::Removed => ("M-5-5h10V5H-5z", "sign removed"),
         Sign::Old => ("M-5-5h10V5H-5z", "sign old"),

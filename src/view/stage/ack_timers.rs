@@ -10,11 +10,11 @@ use crate::view::base::entity::Entity;
 use crate::view::base::format::time_left;
 use crate::view::base::palette::Token;
 use crate::view::events::related::Related;
-use crate::view::model::{Anchor, Label, Point, Ring, Running, Stage, Tape, TextStyle};
+use crate::view::model::{AckTimer, Anchor, Countdown, Label, Point, Stage, Tape, TextStyle};
 
 /// Returns the rings around cells of the stage: for the selected consumer, or else for all. If several
 /// consumers wait for the same message, the ring shows the shortest time left.
-pub(crate) fn rings(world: &World, stage: &Stage, selected: &Related) -> Vec<Ring> {
+pub(crate) fn rings(world: &World, stage: &Stage, selected: &Related) -> Vec<AckTimer> {
     if stage.tapes.iter().all(|tape| tape.consumers.is_empty()) {
         return Vec::new();
     }
@@ -27,7 +27,7 @@ fn of_tape(
     tape: &Tape,
     consumers: &[ConsumerView<'_>],
     selected: &Related,
-) -> Vec<Ring> {
+) -> Vec<AckTimer> {
     let Entity::Stream { cluster, name } = &tape.entity else { return Vec::new() };
     let own = consumers.iter().filter(|c| c.cluster == *cluster && *c.stream == *name);
     let entity = |consumer: &ConsumerView<'_>| Entity::Consumer {
@@ -36,13 +36,13 @@ fn of_tape(
         name: Arc::clone(consumer.name),
     };
     let one = own.clone().find(|consumer| selected.is_focus(&entity(consumer)));
-    let mut rings: Vec<(u64, Ring)> = Vec::new();
+    let mut rings: Vec<(u64, AckTimer)> = Vec::new();
     for consumer in own.filter(|c| one.is_none_or(|one| one.name == c.name)) {
         for pending in consumer.pending() {
             let Some(cell) = tape.cells.iter().find(|cell| cell.seq == pending.sseq) else {
                 continue;
             };
-            let ring = Ring {
+            let ring = AckTimer {
                 message: cell.entity.clone(),
                 rect: cell.rect,
                 left: left(now, &pending),
@@ -61,13 +61,13 @@ fn of_tape(
 
 /// Returns a bar with the time left for each row of a bucket or store that expires. If `still` is true
 /// (reduced motion), a bar shrinks in a few steps.
-pub(crate) fn expiries(now: Time, stage: &Stage, still: bool) -> Vec<Running> {
+pub(crate) fn expiries(now: Time, stage: &Stage, still: bool) -> Vec<Countdown> {
     let rows = stage.tapes.iter().flat_map(|tape| tape.card.iter().flat_map(|card| &card.rows));
     rows.filter_map(|row| row.expiry.as_ref())
         .map(|expiry| {
             let over = expiry.at.since(now);
             let left = (over.0 as f64 / expiry.span.0.max(1) as f64).clamp(0.0, 1.0);
-            Running {
+            Countdown {
                 message: expiry.message.clone(),
                 bar: expiry.bar,
                 left: if still { (left * 8.0).ceil() / 8.0 } else { left },

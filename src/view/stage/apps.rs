@@ -7,11 +7,11 @@ use crate::client::{Activity, Behaviour, Call, Client, Outcome};
 use crate::kernel::{ProcId, Time};
 use crate::view::actions::faults::mark;
 use crate::view::base::entity::Entity;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::caption::a11y;
-use crate::view::layout::labels::{Room, fit, plate};
-use crate::view::layout::{Places, Side};
+use crate::view::layout::labels::{LabelPlacer, fit, plate};
+use crate::view::layout::{Side, Slots};
 use crate::view::model::caption_builder::inbox;
 use crate::view::model::{
     Anchor, AppButton, AppIcon, AppPill, Label, Pill, Point, Rect, TextStyle, UpState, WorkRing,
@@ -30,12 +30,13 @@ pub(super) struct AppPlace {
 }
 
 /// Assigns places to apps.
-pub(super) fn places(cast: Cast<'_>, places: &mut Places) -> Vec<AppPlace> {
-    let world = cast.world();
-    cast.apps()
+pub(super) fn places(names: Names<'_>, places: &mut Slots) -> Vec<AppPlace> {
+    let world = names.world();
+    names
+        .apps()
         .filter_map(|process| {
             let cluster = world.cluster_of(process)?;
-            let side = match role(cast, process) {
+            let side = match role(names, process) {
                 Role::Publisher => Side::Left,
                 Role::Subscriber | Role::Worker => Side::Right,
                 Role::Console | Role::Wire => Side::Middle,
@@ -47,18 +48,18 @@ pub(super) fn places(cast: Cast<'_>, places: &mut Places) -> Vec<AppPlace> {
 }
 
 /// Draws all apps.
-pub(super) fn draw(view: View<'_>, room: &mut Room, places: &[AppPlace]) -> Vec<AppPill> {
+pub(super) fn draw(view: View<'_>, room: &mut LabelPlacer, places: &[AppPlace]) -> Vec<AppPill> {
     places.iter().filter_map(|place| app(view, room, *place)).collect()
 }
 
-fn app(view: View<'_>, room: &mut Room, place: AppPlace) -> Option<AppPill> {
-    let world = view.cast.world();
+fn app(view: View<'_>, room: &mut LabelPlacer, place: AppPlace) -> Option<AppPill> {
+    let world = view.names.world();
     let process = place.process;
     let client = world.client(process);
     let others = &view.layout.clusters.get(place.cluster)?.apps;
     let rect = *others.get(place.place)?;
     let folded = view.layout.clusters.get(place.cluster).is_some_and(|cluster| cluster.folded);
-    let spec = view.cast.spec(process);
+    let spec = view.names.spec(process);
     let state = up_state(world.sim().state(process));
     room.take(rect);
     let mut button = spec.and_then(|spec| button(spec, rect, state == UpState::Up));
@@ -89,7 +90,7 @@ fn app(view: View<'_>, room: &mut Room, place: AppPlace) -> Option<AppPill> {
         style,
         tone,
     };
-    let does = does(spec, role(view.cast, process), client);
+    let does = does(spec, role(view.names, process), client);
     // The end of a subject tells more than its beginning.
     let published =
         spec.and_then(|spec| spec.publishes.as_ref()).filter(|(subject, _)| *subject == does);
@@ -101,7 +102,7 @@ fn app(view: View<'_>, room: &mut Room, place: AppPlace) -> Option<AppPill> {
         entity,
         process,
         rect,
-        icon: icon(view.cast, process, client),
+        icon: icon(view.names, process, client),
         leads: client.and_then(|client| client.program()?.kv_data()?.leads).is_some(),
         name: label(
             world.short_name(process),
@@ -115,7 +116,7 @@ fn app(view: View<'_>, room: &mut Room, place: AppPlace) -> Option<AppPill> {
         is_off: client.and_then(Client::activity) == Some(Activity::Off),
         connected_to: client.and_then(|client| client.connection().connected_to()),
         button,
-        mark: mark(view.cast, view.faults, process, rect.w)
+        mark: mark(view.names, view.faults, process, rect.w)
             .map(|text| on_edge(rect, others, &text)),
         work,
         received: client.and_then(received),
@@ -125,7 +126,7 @@ fn app(view: View<'_>, room: &mut Room, place: AppPlace) -> Option<AppPill> {
         room.take(mark.rect);
     }
     let said = client.and_then(activity::words).unwrap_or(does);
-    pill.a11y = a11y::app(view.cast, &pill, &said);
+    pill.a11y = a11y::app(view.names, &pill, &said);
     Some(pill)
 }
 
@@ -138,9 +139,9 @@ fn on_edge(rect: Rect, others: &[Rect], text: &str) -> Pill {
 }
 
 /// Returns its icon.
-fn icon(cast: Cast<'_>, process: ProcId, client: Option<&Client>) -> AppIcon {
+fn icon(names: Names<'_>, process: ProcId, client: Option<&Client>) -> AppIcon {
     let does = client.and_then(Client::program).map(|program| &**program.behaviour());
-    let has_button = || cast.spec(process).is_some_and(|spec| spec.publishes.is_some());
+    let has_button = || names.spec(process).is_some_and(|spec| spec.publishes.is_some());
     match does {
         Some(Behaviour::Kv(app)) => match app.job {
             Job::Config => AppIcon::Config,
@@ -148,7 +149,7 @@ fn icon(cast: Cast<'_>, process: ProcId, client: Option<&Client>) -> AppIcon {
             Job::Elector => AppIcon::Elector,
             Job::Counter => AppIcon::Counter,
         },
-        _ => match role(cast, process) {
+        _ => match role(names, process) {
             // It does only what is typed for it.
             Role::Publisher if does.is_none() && !has_button() => AppIcon::Console,
             Role::Publisher => AppIcon::Publisher,
@@ -208,8 +209,8 @@ fn button(spec: &ClientSpec, rect: Rect, enabled: bool) -> Option<AppButton> {
 }
 
 /// Returns the role of an app.
-fn role(cast: Cast<'_>, process: ProcId) -> Role {
-    cast.spec(process).map_or(Role::Publisher, ClientSpec::acts_as)
+fn role(names: Names<'_>, process: ProcId) -> Role {
+    names.spec(process).map_or(Role::Publisher, ClientSpec::acts_as)
 }
 
 /// Returns as many of a subject's last tokens as fit.

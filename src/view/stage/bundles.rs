@@ -4,7 +4,7 @@
 use crate::kernel::{LinkSpec, ProcId};
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{count, link_properties};
-use crate::view::layout::labels::Room;
+use crate::view::layout::labels::LabelPlacer;
 use crate::view::model::{LinkKind, LinkLine, LinkState, Point, Rect};
 
 use super::View;
@@ -20,9 +20,9 @@ enum End {
 }
 
 /// Draws the lines of all folded clusters.
-pub(super) fn draw(view: View<'_>, room: &mut Room) -> Vec<LinkLine> {
+pub(super) fn draw(view: View<'_>, room: &mut LabelPlacer) -> Vec<LinkLine> {
     let mut bundles: Vec<([End; 2], Vec<[ProcId; 2]>)> = Vec::new();
-    let world = view.cast.world();
+    let world = view.names.world();
     if !view.layout.clusters.iter().any(|cluster| cluster.folded) {
         return Vec::new();
     }
@@ -55,7 +55,7 @@ pub(super) fn draw(view: View<'_>, room: &mut Room) -> Vec<LinkLine> {
 }
 
 fn end(view: View<'_>, server: ProcId) -> Option<End> {
-    let cluster = view.cast.world().cluster_of(server)?;
+    let cluster = view.names.world().cluster_of(server)?;
     let folded = view.layout.clusters.get(cluster)?.folded;
     Some(if folded { End::Cluster(cluster) } else { End::Server(cluster, server) })
 }
@@ -65,7 +65,7 @@ fn place(view: View<'_>, end: End) -> Option<Rect> {
     match end {
         End::Cluster(cluster) => view.layout.clusters.get(cluster).map(|cluster| cluster.panel),
         End::Server(cluster, server) => {
-            let world = view.cast.world();
+            let world = view.names.world();
             let names = &world.topology().clusters.get(cluster)?.servers;
             let n = names.iter().position(|name| *name == world.short_name(server))?;
             let layout = view.layout.clusters.get(cluster)?;
@@ -77,12 +77,12 @@ fn place(view: View<'_>, end: End) -> Option<Rect> {
 
 fn bundle(
     view: View<'_>,
-    room: &mut Room,
+    room: &mut LabelPlacer,
     ends: [End; 2],
     pairs: &[[ProcId; 2]],
     first_line: bool,
 ) -> Option<LinkLine> {
-    let world = view.cast.world();
+    let world = view.names.world();
     let (from, to) = (place(view, ends[0])?, place(view, ends[1])?);
     let middle = from.centre().lerp(to.centre(), 0.5);
     let bend = 0.06 * from.centre().distance(to.centre()).min(300.0);
@@ -142,8 +142,8 @@ fn words(state: LinkState, spec: Option<LinkSpec>) -> String {
 
 fn name(view: View<'_>, end: End) -> String {
     match end {
-        End::Cluster(cluster) => view.cast.cluster(cluster).to_owned(),
-        End::Server(_, server) => view.cast.name(server),
+        End::Cluster(cluster) => view.names.cluster(cluster).to_owned(),
+        End::Server(_, server) => view.names.name(server),
     }
 }
 

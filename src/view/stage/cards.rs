@@ -7,7 +7,7 @@ use crate::client::{Call, OpRecord, object};
 use crate::kernel::{ProcState, Span, Time};
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{count, escaped, size};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
 use crate::view::layout::Row;
 use crate::view::layout::labels::fit;
@@ -119,7 +119,7 @@ pub(super) fn draw(
     let order: Vec<&Row> = order.iter().filter(stays).collect();
     let slots = slots(rect, order.len());
     let there = order.iter().filter(|row| known(row).is_some()).count();
-    let events = view.cast.trace().len();
+    let events = view.names.trace().len();
     // The last row has the number of those without a row.
     let shown = if there > slots.len() { slots.len().saturating_sub(1) } else { slots.len() };
     let mut drawn = Drawn { card: Card::default(), cells: Vec::new(), said: String::new() };
@@ -150,7 +150,7 @@ pub(super) fn draw(
 
 fn bucket(view: View<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draft> {
     let bucket = Bucket::of(stream);
-    let losses = Loss::all(view.cast, owner.name, &bucket);
+    let losses = Loss::all(view.names, owner.name, &bucket);
     let row = |key: &Key| {
         let cells = key.revisions.iter().enumerate().map(|(n, revision)| {
             let kind = match revision.operation {
@@ -165,7 +165,7 @@ fn bucket(view: View<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draft>
         let lost: Vec<String> = losses
             .iter()
             .filter(|(of, _)| *of == key.name)
-            .map(|(_, loss)| view.cast.name(loss.by))
+            .map(|(_, loss)| view.names.name(loss.by))
             .collect();
         Draft {
             id: key.name.clone(),
@@ -193,7 +193,7 @@ fn is_nuid(id: &str) -> bool {
 }
 
 fn store(view: View<'_>, stream: &Stream) -> Vec<Draft> {
-    let began = upload_began(view.cast);
+    let began = upload_began(view.names);
     let store = ObjectStore::of(stream);
     let objects = store.objects.iter().map(|object| {
         let mut cells: Vec<(u64, CellKind, String)> = Vec::new();
@@ -240,8 +240,8 @@ fn store(view: View<'_>, stream: &Stream) -> Vec<Draft> {
 }
 
 /// Returns the time at which the upload began that an app is working on, if there is one.
-fn upload_began(cast: Cast<'_>) -> Option<Time> {
-    let world = cast.world();
+fn upload_began(names: Names<'_>) -> Option<Time> {
+    let world = names.world();
     let running =
         world.clients().filter(|(process, ..)| world.sim().state(*process) == Some(ProcState::Up));
     let uploads = |op: &OpRecord| {
@@ -365,7 +365,7 @@ fn cell(
         CellKind::Old => "earlier value, ".to_owned(),
         CellKind::Orphan => "orphaned chunk, ".to_owned(),
         CellKind::Live
-        | CellKind::Kept
+        | CellKind::Retained
         | CellKind::Appended
         | CellKind::Gap
         | CellKind::Lost

@@ -7,7 +7,7 @@ use crate::view::base::entity::Entity;
 use crate::view::base::format::count;
 use crate::view::base::palette::Token;
 use crate::view::caption::a11y;
-use crate::view::layout::labels::Room;
+use crate::view::layout::labels::LabelPlacer;
 use crate::view::model::{Anchor, Cell, ConsumerMark, Label, Point, Rect, TextStyle};
 use crate::view::query::bucket::Watcher;
 use crate::world::{ConsumerView, StreamView};
@@ -24,12 +24,12 @@ const BELOW: f64 = 21.0;
 /// Draws the consumers of a stream whose cells are drawn.
 pub(super) fn draw(
     view: View<'_>,
-    room: &mut Room,
+    room: &mut LabelPlacer,
     stream: &StreamView<'_>,
     rect: Rect,
     cells: &[Cell],
 ) -> Vec<ConsumerMark> {
-    let world = view.cast.world();
+    let world = view.names.world();
     let consumers = world.consumers_of(stream.cluster, stream.name);
     let entity = |consumer: &ConsumerView<'_>| Entity::Consumer {
         cluster: stream.cluster,
@@ -58,7 +58,7 @@ pub(super) fn draw(
             led: consumer.leader().is_some(),
             selected: selected == Some(n),
             highlighted: view.pointed.is_focus(&entity),
-            a11y: a11y::consumer(view.cast, consumer, info.as_ref()),
+            a11y: a11y::consumer(view.names, consumer, info.as_ref()),
             entity,
         };
         let served = consumer.serves();
@@ -78,7 +78,7 @@ pub(super) fn draw(
 
 /// Labels consumers that are at the same message: each has its own label or, if these do not all fit, one
 /// label names them all from left to right.
-fn labels(room: &mut Room, tape: Rect, group: &mut [&mut (ConsumerMark, [String; 2])]) {
+fn labels(room: &mut LabelPlacer, tape: Rect, group: &mut [&mut (ConsumerMark, [String; 2])]) {
     let mut trial = room.clone();
     for (mark, texts) in group.iter_mut().map(|caret| &mut **caret) {
         mark.label = label(&mut trial, tape, (mark.at, mark.at), mark.led, texts);
@@ -102,16 +102,16 @@ fn labels(room: &mut Room, tape: Rect, group: &mut [&mut (ConsumerMark, [String;
 /// Consumers whose application has stopped are left out.
 pub(super) fn watchers(
     view: View<'_>,
-    room: &mut Room,
+    room: &mut LabelPlacer,
     stream: &StreamView<'_>,
     rect: Rect,
 ) -> Vec<ConsumerMark> {
-    let world = view.cast.world();
+    let world = view.names.world();
     let consumers = world.consumers_of(stream.cluster, stream.name);
     let mut x = rect.x + 14.0;
     let mut marks = Vec::new();
     for consumer in &consumers {
-        let watcher = Watcher::of(view.cast, consumer);
+        let watcher = Watcher::of(view.names, consumer);
         if watcher.as_ref().is_some_and(|watcher| watcher.app.is_none()) {
             continue;
         }
@@ -125,7 +125,7 @@ pub(super) fn watchers(
         let led = consumer.leader().is_some();
         let label = room.label(Label {
             text: match watcher {
-                Some(watcher) => watcher.text(view.cast),
+                Some(watcher) => watcher.text(view.names),
                 None => consumer.serves().unwrap_or_else(|| consumer.name.to_string()),
             },
             at: Point::new(at.x + 8.0, at.y + 10.0),
@@ -145,7 +145,7 @@ pub(super) fn watchers(
             led,
             selected: view.selected.is_focus(&entity),
             highlighted: view.pointed.is_focus(&entity),
-            a11y: a11y::consumer(view.cast, consumer, info.as_ref()),
+            a11y: a11y::consumer(view.names, consumer, info.as_ref()),
             entity,
         });
         if x > rect.right() {
@@ -195,7 +195,7 @@ fn words(name: &str, mark: &ConsumerMark, info: Option<&ConsumerInfo>) -> String
 /// Returns a label with the first text that fits: at the right of the last caret or the left of the first, or
 /// else below them.
 fn label(
-    room: &mut Room,
+    room: &mut LabelPlacer,
     tape: Rect,
     (first, last): (Point, Point),
     led: bool,

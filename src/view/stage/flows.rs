@@ -8,7 +8,7 @@ use crate::view::base::format::count;
 use crate::view::base::palette::Token;
 use crate::view::events::related::Related;
 use crate::view::layout::edges::{Stop, Ways};
-use crate::view::layout::labels::Room;
+use crate::view::layout::labels::LabelPlacer;
 use crate::view::layout::{ClusterLayout, TAPE};
 use crate::view::model::{Anchor, FlowLine, Label, Pill, Point, Rect, TextStyle};
 use crate::view::query::flow::{Flow, FlowState, lag};
@@ -33,7 +33,7 @@ type End = (usize, Option<usize>);
 /// summary and not selected, the end is its cluster: see [`joins`].
 pub(super) fn draw(
     view: View<'_>,
-    room: &mut Room,
+    room: &mut LabelPlacer,
     placed: &[(usize, Arc<str>, usize)],
 ) -> Vec<FlowLine> {
     let end = |cluster: usize, stream: &str, near: bool| -> End {
@@ -119,7 +119,7 @@ pub(super) fn line(view: View<'_>, flows: &[&Flow<'_>], points: Vec<Point>) -> O
     let entity = if worst.state.is_bad() { worst } else { flows.first()? }.entity();
     let selected = flows.iter().any(|flow| view.selected.is_focus(&flow.entity()));
     let near = |flow: &&Flow<'_>| is_near(view.selected, flow) || is_near(view.pointed, flow);
-    let said: Vec<String> = flows.iter().map(|flow| flow.a11y(view.cast.world())).collect();
+    let said: Vec<String> = flows.iter().map(|flow| flow.a11y(view.names.world())).collect();
     Some(FlowLine {
         entity,
         points,
@@ -177,7 +177,7 @@ pub(super) fn words(line: &FlowLine, flows: &[&Flow<'_>], few: bool, on_tape: bo
 /// Returns a plate at a free place on a line, on its longest leg first. It covers no panel edges, unless the
 /// line is selected, and no lines above it.
 pub(super) fn plate(
-    room: &mut Room,
+    room: &mut LabelPlacer,
     walls: &[Rect],
     over: &[FlowLine],
     line: &FlowLine,
@@ -253,7 +253,7 @@ pub(super) fn badge(
 /// Returns what is wrong with a stream, or else the state of its flows, in texts of several lengths; none if
 /// there is nothing to say.
 pub(super) fn told(view: View<'_>, stream: &StreamView<'_>) -> Option<(Vec<String>, Token)> {
-    let words = standing(view.cast, stream, view.acked).words;
+    let words = standing(view.names, stream, view.acked).words;
     if !words.is_empty() {
         return Some((words, Token::Fault));
     }

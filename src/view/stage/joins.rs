@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use crate::view::base::format::count;
 use crate::view::layout::edges::Ways;
-use crate::view::layout::labels::Room;
+use crate::view::layout::labels::LabelPlacer;
 use crate::view::model::{FlowLine, Rect};
 use crate::view::query::flow::Flow;
 
@@ -18,7 +18,7 @@ pub(super) type Pairs<'a> = BTreeMap<(usize, usize), [Vec<&'a Flow<'a>>; 2]>;
 /// Draws the lines. Those in `over` lie above them.
 pub(super) fn draw(
     view: View<'_>,
-    room: &mut Room,
+    room: &mut LabelPlacer,
     (ways, walls): (&Ways<'_>, &[Rect]),
     pairs: &Pairs<'_>,
     over: &[FlowLine],
@@ -35,7 +35,7 @@ pub(super) fn draw(
         line.both = !there.is_empty() && !back.is_empty();
         let mut words = words(&line, &flows, false, false);
         if flows.len() > 1 {
-            let [a, b] = [*a, *b].map(|cluster| view.cast.cluster(cluster));
+            let [a, b] = [*a, *b].map(|cluster| view.names.cluster(cluster));
             let all = count(flows.len() as u64, "stream");
             let (said, _) = together(&flows);
             let said = said.first().map_or("", String::as_str);

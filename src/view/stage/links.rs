@@ -9,7 +9,7 @@ use crate::kernel::{Link, LinkSpec, ProcId};
 use crate::view::base::entity::Entity;
 use crate::view::base::palette::Token;
 use crate::view::caption::a11y;
-use crate::view::layout::labels::Room;
+use crate::view::layout::labels::LabelPlacer;
 use crate::view::model::{AppPill, LinkKind, LinkLine, LinkState, Point, ServerHex, UpState};
 
 use crate::world::World;
@@ -19,7 +19,7 @@ use super::{View, bundles};
 /// Draws all links: routes, links between clusters, and those between apps and servers.
 pub(super) fn draw(
     view: View<'_>,
-    room: &mut Room,
+    room: &mut LabelPlacer,
     servers: &[ServerHex],
     apps: &[AppPill],
 ) -> Vec<LinkLine> {
@@ -28,9 +28,9 @@ pub(super) fn draw(
     for (n, a) in servers.iter().enumerate() {
         for b in servers.iter().skip(n + 1) {
             let line = between_servers(view, room, a, b, &joined);
-            let cluster = |hex: &ServerHex| view.cast.world().cluster_of(hex.process);
+            let cluster = |hex: &ServerHex| view.names.world().cluster_of(hex.process);
             if let (Some(_), Some(a_in), Some(b_in)) = (&line, cluster(a), cluster(b)) {
-                let link = view.cast.world().sim().link(a.process, b.process);
+                let link = view.names.world().sim().link(a.process, b.process);
                 joined.entry((a_in, b_in)).or_insert(link.map(|link| link.spec));
             }
             lines.extend(line);
@@ -47,7 +47,7 @@ pub(super) fn draw(
 
 /// Returns the server to which an app without a connection had its last link.
 fn last_server(view: View<'_>, app: &AppPill) -> Option<ProcId> {
-    let world = view.cast.world();
+    let world = view.names.world();
     let cluster = world.cluster_of(app.process);
     let links = world.sim().links().filter_map(|((a, b), _)| {
         let other = if a == app.process { b } else { a };
@@ -59,18 +59,18 @@ fn last_server(view: View<'_>, app: &AppPill) -> Option<ProcId> {
 
 /// Returns whether a process belongs to a cluster that is drawn as a summary.
 fn is_folded(view: View<'_>, process: ProcId) -> bool {
-    let cluster = view.cast.world().cluster_of(process);
+    let cluster = view.names.world().cluster_of(process);
     cluster.and_then(|n| view.layout.clusters.get(n)).is_some_and(|cluster| cluster.folded)
 }
 
 fn between_servers(
     view: View<'_>,
-    room: &mut Room,
+    room: &mut LabelPlacer,
     a: &ServerHex,
     b: &ServerHex,
     joined: &BTreeMap<(usize, usize), Option<LinkSpec>>,
 ) -> Option<LinkLine> {
-    let world = view.cast.world();
+    let world = view.names.world();
     let (cluster_a, cluster_b) = (world.cluster_of(a.process)?, world.cluster_of(b.process)?);
     if is_folded(view, a.process) || is_folded(view, b.process) {
         return None;
@@ -141,8 +141,8 @@ fn servers_between(view: View<'_>, cluster: usize, a: &ServerHex, b: &ServerHex)
     layout.servers.iter().filter(|server| server.x > left && server.x < right).count()
 }
 
-fn access(view: View<'_>, room: &mut Room, app: &AppPill, server: &ServerHex) -> LinkLine {
-    let link = view.cast.world().sim().link(app.process, server.process);
+fn access(view: View<'_>, room: &mut LabelPlacer, app: &AppPill, server: &ServerHex) -> LinkLine {
+    let link = view.names.world().sim().link(app.process, server.process);
     let from = Point::new(app.rect.centre().x, app.rect.bottom());
     let control = from.lerp(server.centre, 0.5);
     let to = edge(server.centre, from, server.radius);
@@ -151,7 +151,7 @@ fn access(view: View<'_>, room: &mut Room, app: &AppPill, server: &ServerHex) ->
         connected: app.connected_to == Some(server.process) && app.state != UpState::Down,
         ..line(view, app.process, server.process, [from, control, to], link)
     };
-    let world = view.cast.world();
+    let world = view.names.world();
     let cluster = world.cluster_of(server.process);
     let usual = cluster.and_then(|n| world.topology().clusters.get(n)).map(|c| c.access);
     finished(view, room, line, (link, usual), None)
@@ -164,7 +164,7 @@ pub(super) fn line(
     [from, control, to]: [Point; 3],
     link: Option<&Link>,
 ) -> LinkLine {
-    let world = view.cast.world();
+    let world = view.names.world();
     let entity = Entity::link(a, b);
     LinkLine {
         selected: view.selected.is_focus(&entity),
@@ -202,7 +202,7 @@ pub(super) fn state(link: &Link, upward: bool) -> LinkState {
 /// `instead`.
 pub(super) fn finished(
     view: View<'_>,
-    room: &mut Room,
+    room: &mut LabelPlacer,
     mut line: LinkLine,
     (link, usual): (Option<&Link>, Option<LinkSpec>),
     instead: Option<&str>,
@@ -233,7 +233,7 @@ pub(super) fn finished(
             .flat_map(|t| beside.map(|by| line.beside(t, by)))
             .find_map(|at| room.plate_at(at, &text, tone))
     });
-    line.a11y = a11y::link(view.cast, &line, spec);
+    line.a11y = a11y::link(view.names, &line, spec);
     line
 }
 

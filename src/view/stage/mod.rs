@@ -24,12 +24,12 @@ use crate::world::{Fault, StreamView, World};
 use super::actions::add_app::{cluster_of, stream_of};
 use super::base::entity::Entity;
 use super::base::format::count;
-use super::base::names::Cast;
+use super::base::names::Names;
 use super::base::palette::Token;
 use super::caption::a11y;
 use super::events::related::Related;
-use super::layout::labels::{Room, fit};
-use super::layout::{ClusterLayout, Layout, Places};
+use super::layout::labels::{LabelPlacer, fit};
+use super::layout::{ClusterLayout, Layout, Slots};
 use super::model::{
     Anchor, ClusterPanel, Label, LayoutHints, Legend, Point, Stage, TextStyle, UpState,
 };
@@ -40,7 +40,7 @@ pub(super) use tapes::{kind as stream_kind, tone as stream_tone};
 /// The input of the stage.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct View<'a> {
-    pub(super) cast: Cast<'a>,
+    pub(super) names: Names<'a>,
     pub(super) layout: &'a Layout,
     pub(super) selected: &'a Related,
     pub(super) pointed: &'a Related,
@@ -57,12 +57,12 @@ pub(super) struct View<'a> {
 
 /// Removes the places of streams and apps that neither of these worlds has: they belong to another branch of
 /// history.
-pub fn clear(places: &mut Places, worlds: [&World; 2]) {
+pub fn clear(places: &mut Slots, worlds: [&World; 2]) {
     let (mut streams, mut apps) = (Vec::new(), Vec::new());
     for world in worlds {
         let own = world.streams().into_iter();
         streams.extend(own.map(|stream| (stream.cluster, Arc::clone(stream.name))));
-        let own = Cast::new(world).apps();
+        let own = Names::new(world).apps();
         apps.extend(own.filter_map(|app| Some((world.cluster_of(app)?, world.name(app).into()))));
     }
     places.keep(&streams, &apps);
@@ -72,16 +72,16 @@ pub fn clear(places: &mut Places, worlds: [&World; 2]) {
 /// those in `plain`.
 pub fn build(
     world: &World,
-    places: &mut Places,
+    places: &mut Slots,
     hints: LayoutHints,
     selection: Option<&Entity>,
     hover: Option<&Entity>,
     plain: &[Entity],
 ) -> Stage {
-    let cast = Cast::new(world);
+    let names = Names::new(world);
     let streams = world.streams();
     let flows = Flow::among(world, &streams);
-    let apps = apps::places(cast, places);
+    let apps = apps::places(names, places);
     // What is selected is to be seen.
     let chosen = selection.and_then(|thing| Some((cluster_of(world, thing)?, stream_of(thing)?)));
     let (placed, layout) = loop {
@@ -94,15 +94,15 @@ pub fn build(
     places.drawn(&layout);
     let selected = Related::new(world, selection);
     let mut pointed = Related::new(world, hover);
-    pointed.add_traced(cast);
+    pointed.add_traced(names);
     let faults = &*world.faults();
     let acked = &*standing::acked(world);
     let (selected, pointed) = (&selected, &pointed);
     let (streams, flows) = (&streams[..], &flows[..]);
     let view =
-        View { cast, layout: &layout, selected, pointed, plain, streams, flows, faults, acked };
+        View { names, layout: &layout, selected, pointed, plain, streams, flows, faults, acked };
 
-    let mut room = Room::new(layout.view);
+    let mut room = LabelPlacer::new(layout.view);
     let mut clusters = clusters(view, &mut room);
     let servers = servers::draw(view, &mut room, selection);
     let apps = apps::draw(view, &mut room, &apps);
@@ -123,13 +123,13 @@ pub fn build(
     let view = layout.view;
     let mut stage =
         Stage { view, clusters, links, flows, servers, apps, tapes, vacant, ..Stage::default() };
-    stage.summary = a11y::summary(cast, &stage);
+    stage.summary = a11y::summary(names, &stage);
     stage.legend = Legend::of(&stage);
     stage
 }
 
-fn clusters(view: View<'_>, room: &mut Room) -> Vec<ClusterPanel> {
-    let clusters = view.cast.world().topology().clusters.iter();
+fn clusters(view: View<'_>, room: &mut LabelPlacer) -> Vec<ClusterPanel> {
+    let clusters = view.names.world().topology().clusters.iter();
     clusters
         .zip(&view.layout.clusters)
         .enumerate()
@@ -172,7 +172,7 @@ fn clusters(view: View<'_>, room: &mut Room) -> Vec<ClusterPanel> {
 }
 
 /// Returns the number of a cluster's servers, and that of the streams that are not drawn.
-fn note(panel: &ClusterPanel, layout: &ClusterLayout, room: &mut Room) -> Option<Label> {
+fn note(panel: &ClusterPanel, layout: &ClusterLayout, room: &mut LabelPlacer) -> Option<Label> {
     let servers = count(layout.servers.len() as u64, "server");
     let text = match layout.hidden_tapes {
         0 => servers,

@@ -7,7 +7,7 @@ use crate::server::Frame;
 use crate::world::World;
 
 use crate::view::base::format::short;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::base::pace::ease;
 use crate::view::base::palette::Token;
 use crate::view::base::traffic_class::Class;
@@ -15,7 +15,7 @@ use crate::view::caption::a11y;
 use crate::view::caption::{Answered, Pull, api_name};
 use crate::view::events::filter::{Filter, Sight};
 use crate::view::events::related::Related;
-use crate::view::layout::labels::Room;
+use crate::view::layout::labels::LabelPlacer;
 use crate::view::model::{LinkLine, Packet, Point, Pulse, Rect, Stage};
 
 /// The number of points in a packet's tail, and the distance between them as a part of the link.
@@ -64,7 +64,7 @@ pub fn packets(
     pointed: &Related,
     still: bool,
 ) -> Vec<Packet> {
-    let cast = Cast::new(world);
+    let names = Names::new(world);
     let now = world.now();
     let mut order: Vec<&Flight> = flights.iter().collect();
     // The most interesting first, to get room and a packet at all; they are drawn in reverse order.
@@ -74,7 +74,7 @@ pub fn packets(
     let mut packets: Vec<Packet> = Vec::new();
     let mut tags = Vec::new();
     for flight in order {
-        let Some((event, to, frame)) = cast.sent(flight.sent) else { continue };
+        let Some((event, to, frame)) = names.sent(flight.sent) else { continue };
         let from = event.place;
         let Some(line) = line(stage, from, to) else { continue };
         let held = flight.arrives == Time::MAX;
@@ -89,7 +89,7 @@ pub fn packets(
         };
         let (at, heading) = on_line(line, place);
         let highlighted =
-            is_traced(frame) || [selected, pointed].iter().any(|r| r.event(cast, flight.sent));
+            is_traced(frame) || [selected, pointed].iter().any(|r| r.event(names, flight.sent));
         let tail = if held { 0 } else { TAIL };
         packets.push(Packet {
             sent: flight.sent,
@@ -108,7 +108,7 @@ pub fn packets(
             from,
             to,
             highlighted,
-            a11y: a11y::event(cast, event),
+            a11y: a11y::event(names, event),
         });
         room.take(around(at, 7.0));
         tags.push(tag(frame, flight.class));
@@ -148,8 +148,8 @@ fn line(stage: &Stage, from: ProcId, to: ProcId) -> Option<(&LinkLine, bool)> {
 }
 
 /// Returns the room for tags: not over servers, apps, names and tapes.
-fn room(stage: &Stage) -> Room {
-    let mut room = Room::new(stage.view);
+fn room(stage: &Stage) -> LabelPlacer {
+    let mut room = LabelPlacer::new(stage.view);
     for cluster in &stage.clusters {
         room.take(cluster.name.rect());
         room.taken_by(cluster.note.as_ref());
@@ -202,9 +202,9 @@ pub(in crate::view) fn tag(frame: &Frame, class: Class) -> Option<String> {
 
 /// Returns the pulse around the place of an event, with its colour.
 pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<Pulse> {
-    let cast = Cast::new(world);
-    let event = cast.event(event)?;
-    let sight = Sight::of(cast.trace(), event)?;
+    let names = Names::new(world);
+    let event = names.event(event)?;
+    let sight = Sight::of(names.trace(), event)?;
     let tone = match sight {
         Sight::Arrives(class) => class.token(),
         Sight::Lost(_) => Token::Fault,
@@ -212,7 +212,7 @@ pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<P
         Sight::Leaves(_) => return None,
     };
     if let EventKind::Dropped { sent, .. } = &event.kind {
-        let (sending, to, _) = cast.sent(*sent)?;
+        let (sending, to, _) = names.sent(*sent)?;
         let (line, _) = line(stage, sending.place, to)?;
         let at = line.point(0.5);
         return Some(Pulse { event: event.id, at, radius: 8.0, pill: None, tone, age });

@@ -8,7 +8,7 @@ use crate::view::base::entity::Entity;
 use crate::view::base::palette::Token;
 use crate::view::caption::a11y;
 use crate::view::layout::ClusterLayout;
-use crate::view::layout::labels::{Room, fit, plate};
+use crate::view::layout::labels::{LabelPlacer, fit, plate};
 use crate::view::model::{
     Anchor, Label, Pill, Point, Rect, ReplicaBar, ServerHex, TextStyle, UpState,
 };
@@ -23,8 +23,12 @@ const WIDE: f64 = 210.0;
 const BARS: usize = 4;
 
 /// Draws all servers, cluster by cluster.
-pub(super) fn draw(view: View<'_>, room: &mut Room, selection: Option<&Entity>) -> Vec<ServerHex> {
-    let (world, streams) = (view.cast.world(), view.streams);
+pub(super) fn draw(
+    view: View<'_>,
+    room: &mut LabelPlacer,
+    selection: Option<&Entity>,
+) -> Vec<ServerHex> {
+    let (world, streams) = (view.names.world(), view.streams);
     let mut drawn = Vec::new();
     for (n, (cluster, layout)) in
         world.topology().clusters.iter().zip(&view.layout.clusters).enumerate()
@@ -85,7 +89,7 @@ pub(super) fn draw(view: View<'_>, room: &mut Room, selection: Option<&Entity>) 
                 },
                 a11y: String::new(),
             };
-            hex.a11y = a11y::server(view.cast, streams, view.faults, &hex);
+            hex.a11y = a11y::server(view.names, streams, view.faults, &hex);
             drawn.push(hex);
         }
     }
@@ -100,7 +104,7 @@ fn wrong(
     (centre, radius): (Point, f64),
     width: f64,
 ) -> Option<Pill> {
-    let text = mark(view.cast, view.faults, process, width)?;
+    let text = mark(view.names, view.faults, process, width)?;
     let small = radius < 20.0;
     if small && state != UpState::Up {
         return None;

@@ -6,7 +6,7 @@ use crate::kernel::{ProcId, ProcState, Time};
 use crate::nats::api::PubAck;
 use crate::nats::json;
 use crate::view::base::format::{count, grouped};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::query::stream_content::{held_until, last_seq};
 use crate::world::{Replica, StreamView, World};
 
@@ -25,7 +25,7 @@ pub(in crate::view) struct Acked {
 
 /// The state of a stream.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(super) struct Standing {
+pub(super) struct StreamHealth {
     /// The problem in texts of several lengths; empty if there is none.
     pub(super) words: Vec<String>,
     /// True if only servers that are down have the stream.
@@ -72,16 +72,16 @@ fn is_down(replica: &Replica<'_>) -> bool {
 }
 
 /// Returns the state of a stream.
-pub(super) fn standing(cast: Cast<'_>, stream: &StreamView<'_>, acked: &[Acked]) -> Standing {
+pub(super) fn standing(names: Names<'_>, stream: &StreamView<'_>, acked: &[Acked]) -> StreamHealth {
     let all = stream.replicas.len();
     let (down, up): (Vec<&Replica<'_>>, Vec<&Replica<'_>>) =
         stream.replicas.iter().partition(|replica| is_down(replica));
     let lost = lost(stream, acked);
-    let said = |words: Vec<String>| Standing { words, dark: up.is_empty(), lost: lost.1 };
+    let said = |words: Vec<String>| StreamHealth { words, dark: up.is_empty(), lost: lost.1 };
     if up.is_empty() {
         return said(match down.as_slice() {
             [only] => vec![
-                format!("only on {}, which is down", cast.name(only.server)),
+                format!("only on {}, which is down", names.name(only.server)),
                 "down".to_owned(),
             ],
             _ => vec!["all copies are down".to_owned(), "down".to_owned()],
@@ -99,7 +99,7 @@ pub(super) fn standing(cast: Cast<'_>, stream: &StreamView<'_>, acked: &[Acked])
         leaders => return said(vec![format!("{leaders} leaders")]),
     }
     match lost.0 {
-        0 => Standing::default(),
+        0 => StreamHealth::default(),
         n => said(vec![
             format!("{} lost", count(n, "acknowledged message")),
             format!("{} lost", grouped(n)),

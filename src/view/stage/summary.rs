@@ -6,9 +6,9 @@ use crate::view::base::format::{count, grouped, list};
 use crate::view::base::palette::Token;
 use crate::view::caption::a11y;
 use crate::view::layout::ClusterLayout;
-use crate::view::layout::labels::Room;
+use crate::view::layout::labels::LabelPlacer;
 use crate::view::model::{
-    Anchor, ClusterPanel, Fold, Health, Label, Line, Point, Rect, Tape, TextStyle,
+    Anchor, ClusterPanel, FoldButton, Health, Label, Point, Rect, StreamLine, Tape, TextStyle,
 };
 use crate::view::query::flow::{Flow, FlowState};
 use crate::view::query::stream_content::{self, is_tombstone};
@@ -27,11 +27,11 @@ pub(super) fn panel(
     view: View<'_>,
     panel: &mut ClusterPanel,
     layout: &ClusterLayout,
-    room: &mut Room,
+    room: &mut LabelPlacer,
 ) {
     let Entity::Cluster(cluster) = panel.entity else { return };
     let Some(rect) = layout.fold else { return };
-    let (world, streams) = (view.cast.world(), view.streams);
+    let (world, streams) = (view.names.world(), view.streams);
     let own = |stream: &&StreamView<'_>| stream.cluster == cluster;
     let servers: Vec<ProcState> = world
         .servers()
@@ -55,7 +55,7 @@ pub(super) fn panel(
         _ if up < servers.len() || leaderless > 0 || silent > 0 => Health::Ailing,
         _ => Health::Well,
     });
-    let apps = view.cast.apps().filter(|app| world.cluster_of(*app) == Some(cluster)).count();
+    let apps = view.names.apps().filter(|app| world.cluster_of(*app) == Some(cluster)).count();
     if layout.folded {
         let hidden = (apps.saturating_sub(layout.apps.len()), layout.hidden_tapes);
         panel.words.extend(more(layout, hidden, room));
@@ -63,7 +63,7 @@ pub(super) fn panel(
     let leads = spread(streams, cluster)
         .into_iter()
         .map(|(server, leads)| format!("{} leads {}", world.short_name(server), leads));
-    let (name, leads): (_, Vec<String>) = (view.cast.cluster(cluster), leads.collect());
+    let (name, leads): (_, Vec<String>) = (view.names.cluster(cluster), leads.collect());
     let held = streams.iter().filter(own).count();
     let mut said = vec![words.join(", "), count(held as u64, "stream"), count(apps as u64, "app")];
     if !leads.is_empty() {
@@ -71,7 +71,7 @@ pub(super) fn panel(
     }
     let act = if layout.folded { "show the whole cluster" } else { "show a summary" };
     panel.a11y = format!("cluster {name}: {}", said.join(", "));
-    panel.fold = Some(Fold {
+    panel.fold = Some(FoldButton {
         rect,
         folded: layout.folded,
         a11y: format!("{name}, {}: {act}", said.join(", ")),
@@ -113,7 +113,11 @@ pub(super) fn leads(streams: &[StreamView<'_>], server: ProcId) -> usize {
 }
 
 /// Returns labels with the numbers of apps and streams without a place of their own.
-fn more(layout: &ClusterLayout, (apps, streams): (usize, usize), room: &mut Room) -> Vec<Label> {
+fn more(
+    layout: &ClusterLayout,
+    (apps, streams): (usize, usize),
+    room: &mut LabelPlacer,
+) -> Vec<Label> {
     let right = layout.panel.right() - 14.0;
     let label = |text: String, at: Point, anchor: Anchor| Label {
         text,
@@ -178,7 +182,7 @@ pub(super) fn line(view: View<'_>, stream: &StreamView<'_>, rect: Rect, name: La
         badge: None,
         card: None,
         switch: None,
-        line: Some(Line { marks: marks(stream, rect, left), words }),
+        line: Some(StreamLine { marks: marks(stream, rect, left), words }),
         first_seq: state.as_ref().map_or(0, |state| state.first_seq),
         last_seq: state.as_ref().map_or(0, |state| state.last_seq),
         messages,
@@ -187,7 +191,7 @@ pub(super) fn line(view: View<'_>, stream: &StreamView<'_>, rect: Rect, name: La
         takes: tapes::takes(view, stream, rect),
         a11y: String::new(),
     };
-    tape.a11y = a11y::stream(view.cast, stream, &tape);
+    tape.a11y = a11y::stream(view.names, stream, &tape);
     if let Some(said) = said.first().filter(|_| tape.leader.is_some()) {
         tape.a11y.push_str(&format!(", {said}"));
     }

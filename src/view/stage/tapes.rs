@@ -7,8 +7,8 @@ use crate::view::base::entity::Entity;
 use crate::view::base::format::{brief, count, grouped};
 use crate::view::base::palette::Token;
 use crate::view::caption::a11y;
-use crate::view::layout::labels::{Room, fit, fit_name};
-use crate::view::layout::{Places, TAPE};
+use crate::view::layout::labels::{LabelPlacer, fit, fit_name};
+use crate::view::layout::{Slots, TAPE};
 use crate::view::model::{
     Anchor, Cell, CellKind, Label, Pill, Point, Rect, Tape, TextStyle, ViewSwitch,
 };
@@ -17,13 +17,13 @@ use crate::view::query::stream_content::{self, StoredMessage, Stream, is_tombsto
 use crate::world::StreamView;
 use crate::world::bucket::Kind;
 
-use super::standing::{Standing, rivals, standing};
+use super::standing::{StreamHealth, rivals, standing};
 use super::{View, cards, consumers, flows, summary};
 
 /// Assigns places to streams, and returns them: cluster, name, place.
 pub(super) fn places(
     streams: &[StreamView<'_>],
-    places: &mut Places,
+    places: &mut Slots,
 ) -> Vec<(usize, Arc<str>, usize)> {
     // Among new ones, buckets and stores come after the plain streams.
     let more = |stream: &&StreamView<'_>| Kind::of_name(stream.name).is_some();
@@ -40,9 +40,9 @@ pub(super) fn places(
 /// Draws all streams that have a place.
 pub(super) fn draw(
     view: View<'_>,
-    room: &mut Room,
+    room: &mut LabelPlacer,
     placed: &[(usize, Arc<str>, usize)],
-    places: &mut Places,
+    places: &mut Slots,
 ) -> Vec<Tape> {
     let found: Vec<Found<'_>> = placed
         .iter()
@@ -82,7 +82,7 @@ struct Found<'a> {
 
 fn found<'a>(
     view: View<'_>,
-    places: &mut Places,
+    places: &mut Slots,
     stream: &'a StreamView<'a>,
     rect: Rect,
     place: usize,
@@ -108,7 +108,7 @@ fn found<'a>(
     }
     let drafts = cards::drafts(view, stream, kind, best.stream);
     let names: Vec<&str> = drafts.iter().map(|draft| draft.id.as_str()).collect();
-    let events = view.cast.trace().len();
+    let events = view.names.trace().len();
     let order = places.rows((stream.cluster, place), cards::room(rect), &names, events);
     let card = Some(cards::draw(view, stream, kind, &drafts, rect, order));
     Found { rect, card, switch, ..tape }
@@ -133,7 +133,7 @@ fn name(view: View<'_>, stream: &StreamView<'_>, rect: Rect) -> Label {
     }
 }
 
-fn tape(view: View<'_>, room: &mut Room, found: Found<'_>) -> Tape {
+fn tape(view: View<'_>, room: &mut LabelPlacer, found: Found<'_>) -> Tape {
     let Found { stream, rect, card, switch, .. } = found;
     let entity = Entity::Stream { cluster: stream.cluster, name: Arc::clone(stream.name) };
     let name = name(view, stream, rect);
@@ -153,7 +153,7 @@ fn tape(view: View<'_>, room: &mut Room, found: Found<'_>) -> Tape {
         (Some(_), Some(of)) => card_kind(of, config),
         _ => kind(config),
     };
-    let Standing { dark, lost, .. } = standing(view.cast, stream, view.acked);
+    let StreamHealth { dark, lost, .. } = standing(view.names, stream, view.acked);
     let kind = Label {
         text: fit(&stream.config().map_or_else(String::new, words), TextStyle::Small, left),
         at: Point::new(right, rect.y - 6.0),
@@ -200,14 +200,14 @@ fn tape(view: View<'_>, room: &mut Room, found: Found<'_>) -> Tape {
         takes: takes(view, stream, rect),
         a11y: String::new(),
     };
-    tape.a11y = a11y::stream(view.cast, stream, &tape);
+    tape.a11y = a11y::stream(view.names, stream, &tape);
     tape.a11y.push_str(&said);
     tape
 }
 
 /// Returns the text on a store while files are dragged over the page, if it accepts them.
 pub(super) fn takes(view: View<'_>, stream: &StreamView<'_>, rect: Rect) -> Option<Pill> {
-    if !files::takes_files(view.cast.world(), stream.cluster, stream.config()?) {
+    if !files::takes_files(view.names.world(), stream.cluster, stream.config()?) {
         return None;
     }
     let style = TextStyle::Small;
@@ -295,14 +295,14 @@ fn cells(
             if cell.kind == CellKind::Live
                 && message.is_some_and(|message| flows::is_kept(&origins, message))
             {
-                cell.kind = CellKind::Kept;
+                cell.kind = CellKind::Retained;
                 cell.a11y.push_str(", which its origin has no more");
             }
             let mut damaged =
                 owner.replicas.iter().filter(|r| stream_content::is_damaged(r.stream, seq));
             if let Some(replica) = damaged.next() {
                 cell.kind = CellKind::Damaged;
-                let server = view.cast.name(replica.server);
+                let server = view.names.name(replica.server);
                 cell.a11y.push_str(&format!(", which {server} cannot read on its disk"));
             }
             cell
@@ -341,7 +341,7 @@ fn cell(
             anchor: Anchor::Middle,
             style: TextStyle::Mono,
             tone: match kind {
-                CellKind::Live | CellKind::Kept => Token::OnMark,
+                CellKind::Live | CellKind::Retained => Token::OnMark,
                 CellKind::Gap => Token::Faint,
                 _ => Token::Text,
             },

@@ -45,7 +45,7 @@ fn name_cross_and_badge_of_a_dead_server_are_apart() {
         player.command(PlayerCommand::SetHints(hints));
         let process = "us-east/n1".to_owned();
         player.command(PlayerCommand::Act(CRASH.at(process)));
-        let stage = player.frame().stage;
+        let stage = player.view_model().stage;
         let dead = |hex: &&ServerHex| hex.state == UpState::Down;
         let hex = stage.servers.iter().find(dead).unwrap();
         let mut parts = vec![
@@ -63,7 +63,7 @@ fn name_cross_and_badge_of_a_dead_server_are_apart() {
 #[test]
 fn consumers_at_the_same_message_are_all_named() {
     let mut player = player(three_retentions());
-    let stage = player.frame().stage;
+    let stage = player.view_model().stage;
     let named = |tape: &&Tape| tape.name.text == "INTEREST";
     let tape = stage.tapes.iter().find(named).unwrap();
     let labels: Vec<_> = tape.consumers.iter().filter_map(|c| c.label.as_ref()).collect();
@@ -93,14 +93,14 @@ fn a_server_has_what_is_in_its_log() {
         }
     }
     assert!(acked(&player));
-    let stage = player.frame().stage;
+    let stage = player.view_model().stage;
     let full = |hex: &&ServerHex| hex.bars.iter().all(|bar| bar.fraction >= 1.0);
     assert!(stage.servers.iter().filter(full).count() >= 2, "{:?}", stage.servers);
 }
 
 /// Returns the texts below a bucket or store, with its watchers.
 fn watchers(player: &mut Player) -> Vec<String> {
-    let stage = player.frame().stage;
+    let stage = player.view_model().stage;
     let consumers = stage.tapes.iter().flat_map(|tape| &tape.consumers);
     consumers.filter_map(|mark| Some(mark.label.as_ref()?.text.clone())).collect()
 }
@@ -129,7 +129,7 @@ fn what_another_branch_made_is_not_on_the_stage() {
         run(player, Input::Call { client: "cli".to_owned(), call });
     };
     let names = |player: &mut Player| -> Vec<String> {
-        let stage = player.frame().stage;
+        let stage = player.view_model().stage;
         let rows = &stage.tapes[0].card.as_ref().unwrap().rows;
         rows.iter().map(|row| row.words[0].text.clone()).collect()
     };
@@ -149,7 +149,7 @@ fn what_another_branch_made_is_not_on_the_stage() {
 fn streams_and_apps_of_another_branch_keep_no_place() {
     let mut player = player(one_order());
     let place = |player: &mut Player, name: &str| {
-        let stage = player.frame().stage;
+        let stage = player.view_model().stage;
         stage.tapes.iter().find(|tape| tape.name.text == name).map(|tape| tape.rect)
     };
     assert!(place(&mut player, "ORDERS").is_some());
@@ -167,7 +167,7 @@ fn a_selected_stream_is_drawn_whatever_room_there_is() {
     let hints = LayoutHints { width: 390.0, height: 220.0, ..LayoutHints::default() };
     player.command(PlayerCommand::SetHints(hints));
     let drawn = |player: &mut Player| -> Vec<String> {
-        player.frame().stage.tapes.iter().map(|tape| tape.name.text.clone()).collect()
+        player.view_model().stage.tapes.iter().map(|tape| tape.name.text.clone()).collect()
     };
     assert_eq!(drawn(&mut player), ["ORDERS"]);
     for name in ["A", "B", "C", "D"] {
@@ -199,7 +199,7 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
         while player.is_active() {
             player.tick(16.0);
         }
-        let motion = player.frame().motion;
+        let motion = player.view_model().motion;
         rejection = rejection.or_else(|| {
             let rejected = |tag: &crate::view::model::Pill| tag.label.text == "rejected";
             motion.packets.into_iter().find(|packet| packet.tag.as_ref().is_some_and(rejected))
@@ -225,7 +225,7 @@ fn a_stream_that_has_just_lost_its_quorum_is_labelled() {
         player.command(PlayerCommand::Act(CRASH.at(follower)));
     }
     assert_eq!(player.world().stream(0, "ORDERS").unwrap().leader(), leader);
-    let stage = player.frame().stage;
+    let stage = player.view_model().stage;
     let badge = stage.tapes[0].badge.as_ref().unwrap();
     assert!(badge.label.text.starts_with("no quorum"), "{}", badge.label.text);
 }

@@ -16,15 +16,15 @@ pub(super) fn look(world: &World) {
     let mut player = Player::new(world.clone());
     for entity in things(world).into_iter().take(THINGS) {
         player.command(PlayerCommand::Select(Some(entity.clone())));
-        let _ = player.frame();
+        let _ = player.view_model();
         player.command(PlayerCommand::MoreRows);
         player.command(PlayerCommand::SwitchView(entity));
-        let _ = player.frame();
+        let _ = player.view_model();
     }
     for command in [PlayerCommand::HopForward, PlayerCommand::StepOver, PlayerCommand::Play] {
         player.command(command);
         player.tick(50.0);
-        let _ = player.frame();
+        let _ = player.view_model();
     }
 }
 

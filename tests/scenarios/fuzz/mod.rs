@@ -151,7 +151,7 @@ fn link() {
         let inputs = link.inputs().into_iter().filter(|logged| logged.position < FAR);
         let inputs: Vec<_> = inputs.collect();
         let mut player = Player::replay(world, &inputs, Some(link.position.min(FAR)));
-        let _ = player.frame();
+        let _ = player.view_model();
         look(player.world());
         let mut world = player.world().clone();
         pass(&mut world, Span::secs(1));

@@ -18,7 +18,7 @@ fn at_task(lesson: usize, task: usize) -> Learner {
 
 /// Returns a number at the top of the inspector.
 fn stat(learner: &mut Learner, name: &str) -> Option<String> {
-    let inspection = learner.player.frame().inspection?;
+    let inspection = learner.player.view_model().inspection?;
     inspection.stats.iter().find(|stat| stat.name == name).map(|stat| stat.value.clone())
 }
 
@@ -29,7 +29,7 @@ fn a_deleted_message_is_gone_from_every_server() {
     for seq in [8, 9] {
         ways::perform(&mut learner, &format!("select message us-east/OBJ_assets {seq}"));
         assert_eq!(stat(&mut learner, "copies").as_deref(), Some("3 of 3"));
-        let inspection = learner.player.frame().inspection.unwrap();
+        let inspection = learner.player.view_model().inspection.unwrap();
         let delete = inspection.actions.iter().find(|action| action.label.starts_with("Delete"));
         learner.command(PlayerCommand::Act(delete.unwrap().input.clone()));
         assert_eq!(stat(&mut learner, "copies").as_deref(), Some("0 of 3"), "message {seq}");
@@ -43,7 +43,7 @@ fn a_publish_in_a_dead_region_is_told_within_seconds() {
     let mut learner = at_task(20, 2);
     let before = learner.player.world().now();
     ways::perform(&mut learner, "press shop-us");
-    let said = learner.player.frame().caption.text();
+    let said = learner.player.view_model().caption.text();
     assert!(said.contains("not connected to any server"), "{said}");
     let passed = learner.player.world().now().since(before);
     assert!(passed < Span::secs(8), "{passed} have passed");

@@ -147,7 +147,7 @@ fn the_stage_shows_what_they_are_about() {
     let after = |name: &str, presses: usize| {
         let mut learner = Learner::new(&read(name));
         (0..presses).for_each(|_| learner.command(PlayerCommand::NextPart));
-        learner.player.frame().stage
+        learner.player.view_model().stage
     };
     let stage = after("power-cut", 3);
     let cells = stage.tapes.iter().flat_map(|tape| &tape.cells);

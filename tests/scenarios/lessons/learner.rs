@@ -59,7 +59,7 @@ impl Learner {
     }
 
     pub(crate) fn panel(&mut self) -> LessonView {
-        let panel = self.player.frame().lesson.unwrap();
+        let panel = self.player.view_model().lesson.unwrap();
         assert!(panel.trouble.is_empty(), "{:?} after {:#?}", panel.trouble, self.did);
         (*panel).clone()
     }

@@ -25,7 +25,7 @@ pub(super) fn Navigation(
     lesson: CurrentLesson,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let playing = Memo::new(move |_| player.model.read().transport.playing);
+    let playing = Memo::new(move |_| player.model.read().playback.playing);
     let is_free =
         Memo::new(move |_| lesson.with(|view| view.as_ref().is_some_and(|view| view.is_free)));
     let is_end = Memo::new(move |_| at_end(lesson));

@@ -122,8 +122,9 @@ pub(super) fn InspectorPanel() -> impl IntoView {
             player.select(None);
         }
     };
-    let playing =
-        Memo::new(move |_| player.model.read().film.as_ref().is_some_and(|film| film.playing));
+    let playing = Memo::new(move |_| {
+        player.model.read().highlights.as_ref().is_some_and(|film| film.playing)
+    });
     Effect::new(move |_| {
         if playing.get() && is_narrow() && player.selection().is_some() {
             player.select(None);

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::view::model::lesson::{AskView, ChoiceView, Doing, GoalView, LessonItem, Verdict};
+use crate::view::model::lesson::{ActionText, AskView, ChoiceView, GoalView, LessonItem, Verdict};
 use crate::view::{LessonCommand, PlayerCommand};
 
 use super::inline::{plain, words};
@@ -23,17 +23,17 @@ pub(super) fn draw(player: PlayerHandle, item: LessonItem, is_old: bool) -> AnyV
         LessonItem::List(points) => view! {
             <ul class="points">{points.into_iter().map(|text| view! { <li>{words(player, text)}</li> }).collect_view()}</ul>
         }.into_any(),
-        LessonItem::Does(doings) => done_by_lesson(player, doings),
+        LessonItem::Actions(actions) => done_by_lesson(player, actions),
         LessonItem::Ask(asked) => ask(player, asked, is_old),
         LessonItem::Goal(set) => goal(player, set),
     }
 }
 
 /// Returns the lesson's own actions. Each command can be put into the console, to try it in another way.
-fn done_by_lesson(player: PlayerHandle, doings: Vec<Doing>) -> AnyView {
-    let count = doings.len();
-    let rows = doings.into_iter().map(|doing| match doing {
-        Doing::Typed(line) => {
+fn done_by_lesson(player: PlayerHandle, actions: Vec<ActionText>) -> AnyView {
+    let count = actions.len();
+    let rows = actions.into_iter().map(|doing| match doing {
+        ActionText::Typed(line) => {
             let shown = whole_words(&line);
             let begins = line.char_indices().nth(LONG_COMMAND).map(|_| beginning(&line));
             let take = move |_| player.prompt.set(Some(line.clone()));
@@ -44,8 +44,8 @@ fn done_by_lesson(player: PlayerHandle, doings: Vec<Doing>) -> AnyView {
                 None => view! { <li>{button}</li> }.into_any(),
             }
         }
-        Doing::Said(text) => view! { <li>{text}</li> }.into_any(),
-        Doing::Fault(text) => view! { <li class="fault">{Icon::Bolt.view()}{text}</li> }.into_any(),
+        ActionText::Said(text) => view! { <li>{text}</li> }.into_any(),
+        ActionText::Fault(text) => view! { <li class="fault">{Icon::Bolt.view()}{text}</li> }.into_any(),
     });
     let list = view! { <ul class="does" aria-label="What happens">{rows.collect_view()}</ul> };
     if count <= LONGEST_LIST {
@@ -157,7 +157,7 @@ fn goal(player: PlayerHandle, set: GoalView) -> AnyView {
     // Shown once everything that was tried has been played.
     let missed = Memo::new(move |_| {
         let model = player.model.read();
-        !model.transport.playing && model.lesson.as_ref().is_some_and(|view| view.has_tried)
+        !model.playback.playing && model.lesson.as_ref().is_some_and(|view| view.has_tried)
     });
     let do_it = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::DoIt));
     view! {

@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 
-use crate::view::model::lesson::{FilmView, LessonView, MomentView, NextStep};
+use crate::view::model::lesson::{HighlightsView, LessonView, MomentView, NextStep};
 use crate::view::{LessonCommand, PlayerCommand};
 
 use super::{CurrentLesson, LessonPanels};
@@ -57,7 +57,8 @@ pub(super) fn Moments() -> impl IntoView {
     let opened = expect_context::<LessonPanels>();
     let toggle = move |_| opened.details.update(|details| *details = !*details);
     let playing = Memo::new(move |_| {
-        !opened.details.get() && player.model.read().film.as_ref().is_some_and(|film| film.playing)
+        !opened.details.get()
+            && player.model.read().highlights.as_ref().is_some_and(|film| film.playing)
     });
     let skip = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::Skip));
     view! {
@@ -88,14 +89,14 @@ pub(super) fn Moments() -> impl IntoView {
 #[component]
 fn Highlights() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let film = Memo::new(move |_| player.model.read().film.clone().unwrap_or_default());
+    let film = Memo::new(move |_| player.model.read().highlights.clone().unwrap_or_default());
     // The progress changes with every picture, the rest hardly ever.
     let moments = Memo::new(move |_| {
-        film.with(|FilmView { moments, playing, .. }| (moments.clone(), *playing))
+        film.with(|HighlightsView { moments, playing, .. }| (moments.clone(), *playing))
     });
-    let playing = Memo::new(move |_| player.model.read().transport.playing);
-    let can_back = Memo::new(move |_| player.model.read().transport.can_back);
-    let at_head = Memo::new(move |_| player.model.read().transport.at_head);
+    let playing = Memo::new(move |_| player.model.read().playback.playing);
+    let can_back = Memo::new(move |_| player.model.read().playback.can_back);
+    let at_head = Memo::new(move |_| player.model.read().playback.at_head);
     // If everything was shown, it can be replayed.
     let over = Memo::new(move |_| film.with(|film| film.over && !film.moments.is_empty()));
     let name = move || match (playing.get(), over.get()) {

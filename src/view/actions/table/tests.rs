@@ -23,9 +23,9 @@ fn message(stream: &str, seq: u64) -> Entity {
 
 /// Returns the line of an action with all its defaults.
 fn line(world: &World, entity: &Entity, label: &str) -> String {
-    let offered = offers(world, entity, TYPIST);
-    let (_, offer) = offered.iter().find(|(own, _)| own == label).expect(label);
-    form(world, *offer, entity, None, TYPIST).expect(label).line()
+    let offered = menu_actions(world, entity, TYPIST);
+    let (_, action) = offered.iter().find(|(own, _)| own == label).expect(label);
+    form(world, *action, entity, None, TYPIST).expect(label).line()
 }
 
 /// Runs a line, and returns its state and output.
@@ -57,7 +57,7 @@ fn every_action_works_with_the_values_its_form_has() {
         let object = message("OBJ_assets", *seq);
         Selected::new(&assets, &object, TYPIST).value("object").is_some()
     });
-    let mut done: Vec<Offer> = Vec::new();
+    let mut done: Vec<MenuAction> = Vec::new();
     for (world, entity) in [
         (&orders, Entity::Cluster(0)),
         (&orders, server),
@@ -70,12 +70,12 @@ fn every_action_works_with_the_values_its_form_has() {
         (&assets, stream("OBJ_assets")),
         (&assets, message("OBJ_assets", meta.unwrap())),
     ] {
-        for (_, offer) in offers(world, &entity, TYPIST) {
-            let form = form(world, offer, &entity, None, TYPIST).expect(offer.line);
+        for (_, action) in menu_actions(world, &entity, TYPIST) {
+            let form = form(world, action, &entity, None, TYPIST).expect(action.line);
             assert!(form.fields.iter().all(|field| field.error().is_none()), "{form:?}");
             let (state, text) = run(&mut world.clone(), &form.line());
             assert_ne!(state, State::Failed, "{}\n{text}", form.line());
-            done.push(offer);
+            done.push(action);
         }
     }
     let resume = line(&paused, &consumer, "Resume");
@@ -87,13 +87,15 @@ fn every_action_works_with_the_values_its_form_has() {
         let answer = line(&orders, &consumer, label);
         let (state, text) = run(&mut world, &answer);
         assert_eq!(state, State::Done, "{text}");
-        let open =
-            offers(&world, &consumer, TYPIST).iter().any(|(_, offer)| offer.on == On::Received);
+        let open = menu_actions(&world, &consumer, TYPIST)
+            .iter()
+            .any(|(_, action)| action.on == On::Received);
         assert_eq!(open, label.ends_with("progress"), "{label}");
     }
-    let tested = |offer: &&Offer| offer.on == On::Received || offer.label.starts_with("Resume");
-    let all = OFFERS.iter().filter(|offer| !tested(offer));
-    let missing: Vec<&Offer> = all.filter(|offer| !done.contains(offer)).collect();
+    let tested =
+        |action: &&MenuAction| action.on == On::Received || action.label.starts_with("Resume");
+    let all = ACTIONS.iter().filter(|action| !tested(action));
+    let missing: Vec<&MenuAction> = all.filter(|action| !done.contains(action)).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 
@@ -160,8 +162,11 @@ fn every_button_does_something() {
         }
         all.push(Entity::Consumer { cluster: 0, stream: "ORDERS".into(), name: "gone".into() });
         for entity in all {
-            for (label, offer) in offers(world, &entity, TYPIST) {
-                assert!(form(world, offer, &entity, None, TYPIST).is_some(), "{label}: {entity:?}");
+            for (label, action) in menu_actions(world, &entity, TYPIST) {
+                assert!(
+                    form(world, action, &entity, None, TYPIST).is_some(),
+                    "{label}: {entity:?}"
+                );
             }
         }
     }
@@ -190,11 +195,13 @@ fn an_answer_goes_to_the_consumer_that_delivered() {
     let answer = line(&world, &consumer("a"), "Ack message 1");
     assert_eq!(run(&mut world, &answer).0, State::Done);
     let open = |world: &World, name: &str| {
-        offers(world, &consumer(name), TYPIST).iter().any(|(_, offer)| offer.on == On::Received)
+        menu_actions(world, &consumer(name), TYPIST)
+            .iter()
+            .any(|(_, action)| action.on == On::Received)
     };
     assert!(!open(&world, "a") && open(&world, "b"));
     // Where the button to receive was, there is no answer after the first click.
-    assert_eq!(offers(&world, &consumer("b"), TYPIST)[0].0, "Receive a message");
+    assert_eq!(menu_actions(&world, &consumer("b"), TYPIST)[0].0, "Receive a message");
 }
 
 #[test]

@@ -18,7 +18,7 @@ pub(super) fn told<'a>(scene: &Scene<'a>, note: &'a Note) -> Option<Box<Tale<'a>
             if asked.op.part_of.is_some() || asked.is_routine(scene, None) {
                 return None;
             }
-            let client = scene.cast().world().client(by)?;
+            let client = scene.names().world().client(by)?;
             if let (None, Call::JsPublish { message, .. }) =
                 (client.connection().connected_to(), &**call)
             {
@@ -76,7 +76,7 @@ pub(super) fn told<'a>(scene: &Scene<'a>, note: &'a Note) -> Option<Box<Tale<'a>
 
 /// Returns whether the event is about an application, not the person at a console.
 pub(super) fn is_app(scene: &Scene<'_>) -> bool {
-    scene.cast().spec(scene.event.place).is_some_and(|spec| spec.role != Role::Console)
+    scene.names().spec(scene.event.place).is_some_and(|spec| spec.role != Role::Console)
 }
 
 /// Returns whether any application has had such a note before.
@@ -137,7 +137,7 @@ fn receives<'a>(scene: &Scene<'a>, asked: Asked<'a>, subject: &'a str) -> Option
     }
     let arrived = scene.step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        scene.cast().sent(*sent)?.2.message()
+        scene.names().sent(*sent)?.2.message()
     });
     match arrived.and_then(Delivery::of) {
         Some(from) => {

@@ -20,7 +20,7 @@ pub(super) struct Asked<'a> {
 impl<'a> Asked<'a> {
     /// Returns the call that caused the event.
     pub(super) fn of(scene: &Scene<'a>) -> Option<Self> {
-        causes(scene.cast(), scene.event.id).find_map(|cause| match &cause.kind {
+        causes(scene.names(), scene.event.id).find_map(|cause| match &cause.kind {
             EventKind::Note(world::Note::Client(Note::OpStarted { op, .. })) => {
                 Self::by(scene, cause.place, *op)
             }
@@ -30,7 +30,7 @@ impl<'a> Asked<'a> {
 
     /// Returns a call of an application by its ID.
     pub(super) fn by(scene: &Scene<'a>, by: ProcId, id: OpId) -> Option<Self> {
-        let client = scene.cast().world().client(by)?;
+        let client = scene.names().world().client(by)?;
         Some(Self { by, client, id, op: client.op(id)? })
     }
 

@@ -18,7 +18,7 @@ const RECENT: usize = 50;
 
 /// Returns the stored message of a publish, if any stream has it.
 pub(super) fn stored<'a>(scene: &Scene<'a>, op: &OpRecord) -> Option<&'a Arc<StoredMessage>> {
-    let streams = scene.cast().world().streams();
+    let streams = scene.names().world().streams();
     let mut all = streams.iter().filter_map(|view| Some(newest(view.best()?.stream).take(RECENT)));
     all.find_map(|mut newest| newest.find(|stored| is(op, stored)))
 }
@@ -36,7 +36,7 @@ fn is(op: &OpRecord, stored: &StoredMessage) -> bool {
 /// Returns the last publish without an answer that is stored all the same: the message, its sender, and
 /// whether the sender has given up.
 pub(super) fn unanswered<'a>(scene: &Scene<'a>) -> Option<(&'a Arc<StoredMessage>, ProcId, bool)> {
-    let mut clients = scene.cast().world().clients();
+    let mut clients = scene.names().world().clients();
     clients.find_map(|(by, _, client)| {
         client.ops().rev().find_map(|(_, op)| {
             let has_given_up = match op.outcome.as_deref() {
@@ -67,7 +67,7 @@ pub(super) fn writer(scene: &Scene<'_>, stream: &str, seq: u64) -> Option<ProcId
         }
         _ => false,
     });
-    causes(scene.cast(), stored?.id).find_map(|cause| match &cause.kind {
+    causes(scene.names(), stored?.id).find_map(|cause| match &cause.kind {
         EventKind::Sent { frame: Frame::Client(ClientOp::Pub(_)), .. } => Some(cause.place),
         _ => None,
     })

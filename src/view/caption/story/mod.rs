@@ -24,7 +24,7 @@ use std::mem::discriminant;
 use std::sync::Arc;
 
 use crate::kernel::{EventKind, ProcId};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::events::step_index::Hop;
 use crate::view::model::Caption;
 use crate::view::query::stream_content::{StoredMessage, get};
@@ -65,8 +65,8 @@ fn warn<'a>(weight: u8, text: &'static str, words: &[Word<'a>]) -> Option<Box<Ta
 }
 
 /// Returns the story of a hop; none if the previous one still applies.
-pub fn story(cast: Cast<'_>, hop: &Hop) -> Option<Story> {
-    let step = Step { cast, first: hop.first, end: hop.end };
+pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
+    let step = Step { names, first: hop.first, end: hop.end };
     let mut best: Option<(Scene<'_>, Box<Tale<'_>>)> = None;
     for event in step.events() {
         let scene = Scene { step, event };
@@ -89,11 +89,11 @@ pub fn story(cast: Cast<'_>, hop: &Hop) -> Option<Story> {
     let Tale { weight, fault, text, words } = *tale;
     let (label, text) = text.split_once('|').unwrap_or((text, ""));
     let caption = match text {
-        "" => super::event(cast, scene.event),
+        "" => super::event(names, scene.event),
         text => words::write(&scene, text, &words).done(),
     };
     let named = words.iter().find_map(|word| word.process(&scene));
-    let name = cast.world().short_name(named.unwrap_or(scene.event.place));
+    let name = names.world().short_name(named.unwrap_or(scene.event.place));
     let label = label.replace("{}", name);
     Some(Story { caption: Caption { class: hop.class, fault, ..caption }, weight, label })
 }
@@ -106,18 +106,18 @@ struct Scene<'a> {
 }
 
 impl<'a> Scene<'a> {
-    fn cast(&self) -> Cast<'a> {
-        self.step.cast
+    fn names(&self) -> Names<'a> {
+        self.step.names
     }
 
     /// Returns the cluster where it happened.
     fn cluster(&self) -> usize {
-        self.cast().world().cluster_of(self.event.place).unwrap_or(0)
+        self.names().world().cluster_of(self.event.place).unwrap_or(0)
     }
 
     /// Returns a stream of that cluster.
     fn view(&self, stream: &str) -> Option<StreamView<'a>> {
-        self.cast().world().stream(self.cluster(), stream)
+        self.names().world().stream(self.cluster(), stream)
     }
 
     /// Returns the name of a stream of that cluster.
@@ -153,7 +153,7 @@ impl<'a> Scene<'a> {
 
     /// Returns the last matching event before this step.
     fn earlier(&self, is: &dyn Fn(&'a Event) -> bool) -> Option<&'a Event> {
-        before(self.cast(), self.step.first).find(|event| is(event))
+        before(self.names(), self.step.first).find(|event| is(event))
     }
 
     /// Returns the processes where the same kind of event happened in this step.

@@ -13,7 +13,7 @@ pub(super) fn told<'a>(scene: &Scene<'a>) -> Option<Box<Tale<'a>>> {
     let (me, place) = (Word::Me, scene.event.place);
     match &scene.event.kind {
         EventKind::Crashed { .. } => {
-            match (scene.alike().len(), scene.cast().world().client(place)) {
+            match (scene.alike().len(), scene.names().world().client(place)) {
                 (2.., _) if are_all(scene) => {
                     let cluster = Word::Cluster(scene.cluster());
                     warn(95, "all crash|All servers of {} crash", &[cluster])
@@ -77,7 +77,7 @@ pub(super) fn told<'a>(scene: &Scene<'a>) -> Option<Box<Tale<'a>>> {
 
 /// Returns whether the same happened to all servers of the cluster in this step.
 fn are_all(scene: &Scene<'_>) -> bool {
-    let (world, cluster, alike) = (scene.cast().world(), scene.cluster(), scene.alike());
+    let (world, cluster, alike) = (scene.names().world(), scene.cluster(), scene.alike());
     let mut servers = world.servers();
     servers.all(|(id, ..)| world.cluster_of(id) != Some(cluster) || alike.contains(&id))
 }
@@ -105,7 +105,7 @@ fn app_crashes<'a>(scene: &Scene<'a>, client: &'a Client) -> Option<Box<Tale<'a>
         && matches!(op.outcome.as_deref(), Some(Outcome::ConnectionLost))
         && !has_restarted(scene, place, op.started)
     {
-        let streams = scene.cast().world().streams();
+        let streams = scene.names().world().streams();
         let stored = streams.iter().filter_map(|view| Some(newest(view.best()?.stream))).flatten();
         let chunks = stored.filter(|message| *message.subject == *upload.subject).count() as u64;
         let (_, all) = op.uploaded()?;
@@ -122,7 +122,7 @@ fn app_crashes<'a>(scene: &Scene<'a>, client: &'a Client) -> Option<Box<Tale<'a>
 /// Returns the story of a server crash. If the server led a stream, that has no leader for a while at
 /// least.
 fn server_crashes<'a>(scene: &Scene<'a>) -> Option<Box<Tale<'a>>> {
-    let streams = scene.cast().world().streams();
+    let streams = scene.names().world().streams();
     let led = streams.iter().find(|view| {
         let mut copies = view.replicas.iter();
         copies.any(|copy| copy.server == scene.event.place) && view.leader().is_none()
@@ -148,7 +148,7 @@ enum Links<'a> {
 }
 
 fn links<'a>(scene: &Scene<'a>, peer: ProcId) -> Links<'a> {
-    let (here, there) = (scene.cluster(), scene.cast().world().cluster_of(peer).unwrap_or(0));
+    let (here, there) = (scene.cluster(), scene.names().world().cluster_of(peer).unwrap_or(0));
     match scene.alike().len() as u64 {
         1 => Links::One([Word::Me, Word::Who(peer)]),
         _ if here != there => Links::Clusters([Word::Cluster(here), Word::Cluster(there)]),

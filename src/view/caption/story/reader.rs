@@ -21,8 +21,8 @@ pub(super) fn consumer<'a>(
     consumer: &'a str,
     what: &'a ConsumerNote,
 ) -> Option<Box<Tale<'a>>> {
-    let cast = scene.cast();
-    let view = cast.world().consumer(scene.cluster(), stream, consumer);
+    let names = scene.names();
+    let view = names.world().consumer(scene.cluster(), stream, consumer);
     let is_leader = view.as_ref().and_then(|view| view.leader()) == Some(scene.event.place);
     let (name, of) = (Word::Code(consumer), scene.stream(stream));
     let task = |seq: u64| Word::Item(scene.subject(stream, seq), seq);
@@ -35,12 +35,12 @@ pub(super) fn consumer<'a>(
         }
         ConsumerNote::Delivered(delivery) => {
             let what = Word::Item(&delivery.subject, delivery.seq);
-            let to = Word::Who(cast.listener(&delivery.to)?);
+            let to = Word::Who(names.listener(&delivery.to)?);
             tell(38, "delivered|{} sends {} to {}", &[of, what, to])
         }
         ConsumerNote::Redelivered { delivery, why } => {
             let what = Word::Item(&delivery.subject, delivery.seq);
-            let words = [of, what, Word::Who(cast.listener(&delivery.to)?)];
+            let words = [of, what, Word::Who(names.listener(&delivery.to)?)];
             match why {
                 Redelivery::Nak => {
                     tell(58, "delivered again|{} sends {} to {} again, because of the NAK", &words)
@@ -71,7 +71,7 @@ pub(super) fn consumer<'a>(
             warn(96, text, &[Word::Spelled(*deliveries), task(*seq)])
         }
         ConsumerNote::PullWaits { reply, .. } => {
-            let by = cast.listener(reply).filter(|by| !cast.world().is_removed(*by))?;
+            let by = names.listener(reply).filter(|by| !names.world().is_removed(*by))?;
             let stream = scene.view(stream)?;
             let words = [Word::Who(by), Word::Some(stream.config()?.subjects.first()?, 1)];
             // There may be a message for it a moment later.
@@ -186,7 +186,7 @@ pub(super) fn sourcing<'a>(
 /// Returns the subject of the message that arrived in this step, and the one it is stored under.
 fn subjects<'a>(scene: &Scene<'a>) -> Option<(&'a str, &'a str)> {
     let arrived = scene.step.events().find_map(|event| match &event.kind {
-        EventKind::Arrived { sent, .. } => scene.cast().sent(*sent)?.2.message(),
+        EventKind::Arrived { sent, .. } => scene.names().sent(*sent)?.2.message(),
         _ => None,
     });
     let stored = scene.step.events().find_map(|event| match &event.kind {

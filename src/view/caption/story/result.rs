@@ -163,12 +163,12 @@ fn no_responders<'a>(
     asked: Asked<'a>,
     subject: &'a str,
 ) -> Option<Box<Tale<'a>>> {
-    let (cast, me) = (scene.cast(), Word::Me);
+    let (names, me) = (scene.names(), Word::Me);
     let server =
-        cast.world().client(asked.by).and_then(|client| client.connection().connected_to());
-    let found = server.and_then(|server| Some((server, cast.stream_for(server, subject)?)));
+        names.world().client(asked.by).and_then(|client| client.connection().connected_to());
+    let found = server.and_then(|server| Some((server, names.stream_for(server, subject)?)));
     if let Some((server, (Entity::Stream { cluster, name }, leader))) = found {
-        let stream = Word::Stream(cluster, cast.world().stream(cluster, &name)?.name);
+        let stream = Word::Stream(cluster, names.world().stream(cluster, &name)?.name);
         return match leader {
             None => {
                 let text =
@@ -176,7 +176,7 @@ fn no_responders<'a>(
                 warn(90, text, &[stream, me])
             }
             // The stream exists, but its leader cannot be reached.
-            Some(_) if !cast.world().faults().is_empty() => {
+            Some(_) if !names.world().faults().is_empty() => {
                 let text = "no responders|{} cannot reach the leader of {}, so {} gets an error at once: no \
                             responders";
                 warn(90, text, &[Word::Who(server), stream, me])
@@ -219,7 +219,7 @@ fn bucket<'a>(
                 Some(Place::Key { bucket, key }) => bucket == op.bucket && key == op.key,
                 _ => false,
             };
-            let is_old = scene.cast().world().streams().iter().any(|view| {
+            let is_old = scene.names().world().streams().iter().any(|view| {
                 let mut newer = view.best().into_iter().flat_map(|best| newest(best.stream));
                 newer.any(|message| message.seq > entry.revision && is_newer(&message.subject))
             });

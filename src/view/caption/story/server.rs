@@ -50,7 +50,7 @@ pub(super) fn told<'a>(scene: &Scene<'a>, note: &'a Note) -> Option<Box<Tale<'a>
         Note::Proposed { group, .. } => {
             let subject = copied(scene)?;
             let what = Word::The(subject);
-            if scene.cast().world().topology().clusters.len() > 1 {
+            if scene.names().world().topology().clusters.len() > 1 {
                 let words = [scene.stream(stream_of(scene, group)?), what];
                 return tell(74, "stored|{} takes {}, and copies it to its other servers", &words);
             }
@@ -83,7 +83,7 @@ pub(super) fn told<'a>(scene: &Scene<'a>, note: &'a Note) -> Option<Box<Tale<'a>
             let text = "not kept|No consumer wants the message, so {} does not keep it";
             tell(88, text, &[scene.stream(stream)])
         }
-        Note::Rejected { stream, description, .. } => match Loss::of(scene.cast(), scene.event) {
+        Note::Rejected { stream, description, .. } => match Loss::of(scene.names(), scene.event) {
             Some(loss) => lost(scene, stream, &loss),
             None => {
                 let words = [scene.stream(stream), Word::Code(description)];
@@ -105,7 +105,7 @@ fn elects<'a>(scene: &Scene<'a>, note: &'a Note) -> Option<Box<Tale<'a>>> {
         Note::Campaigned { term: 1, .. } => {
             tell(30, "{} asks for votes|{} needs a leader, so {} asks for votes", &[stream, me])
         }
-        Note::Campaigned { group, .. } if has_resigned(scene.cast(), scene.event, group) => {
+        Note::Campaigned { group, .. } if has_resigned(scene.names(), scene.event, group) => {
             tell(40, "{} asks for votes|{} needs a new leader, so {} asks for votes", &[stream, me])
         }
         Note::Campaigned { .. } => {
@@ -152,7 +152,7 @@ fn is_stored<'a>(scene: &Scene<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Bo
     let majority = [Word::Spelled(copies / 2 + 1), Word::Spelled(copies)];
     let [most, all] = majority;
     // If there are several clusters, it is enough that the stream takes it.
-    let is_alone = scene.cast().world().topology().clusters.len() == 1;
+    let is_alone = scene.names().world().topology().clusters.len() == 1;
     let by_majority = if is_alone { 72 } else { 30 };
     match Place::of(&message.subject) {
         Some(Place::Key { .. }) if Revision::of(message).reason().is_some() => {
@@ -305,7 +305,7 @@ fn removed<'a>(
 
 /// Returns the subject of the rejected message.
 fn rejected<'a>(scene: &Scene<'a>) -> Option<&'a str> {
-    crate::view::query::causes::causes(scene.cast(), scene.event.id).find_map(|cause| match &cause
+    crate::view::query::causes::causes(scene.names(), scene.event.id).find_map(|cause| match &cause
         .kind
     {
         EventKind::Sent { frame, .. } => Some(&*frame.message()?.subject),
@@ -328,7 +328,7 @@ fn copied<'a>(scene: &Scene<'a>) -> Option<&'a str> {
 fn arrived<'a>(scene: &Scene<'a>) -> Option<(&'a str, bool)> {
     scene.step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        let (.., frame) = scene.cast().sent(*sent)?;
+        let (.., frame) = scene.names().sent(*sent)?;
         let subject = frame.copied_subject().filter(|subject| noun(subject) != "chunk")?;
         let Frame::Route(RouteOp::Raft(raft)) = frame else { return None };
         let raft::Message::Append { entries, commit, .. } = &raft.message else { return None };
@@ -339,7 +339,7 @@ fn arrived<'a>(scene: &Scene<'a>) -> Option<(&'a str, bool)> {
 /// Returns the stream of a Raft group.
 fn stream_of<'a>(scene: &Scene<'a>, group: &str) -> Option<&'a Arc<str>> {
     let cluster = scene.cluster();
-    let streams = scene.cast().world().streams();
+    let streams = scene.names().world().streams();
     let found = streams
         .iter()
         .find(|view| view.cluster == cluster && view.group.is_some_and(|of| **of == *group));

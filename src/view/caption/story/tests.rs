@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::lesson::{Lesson, LessonEvent, check};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::events::filter::Filter;
 use crate::view::events::step_index::Track;
 use crate::view::player::pacing;
@@ -41,7 +41,7 @@ fn told_of(name: &str, text: &str) -> Vec<(String, Vec<(f64, Story)>)> {
             next = steps.next();
         }
         let hop = track.record(world, &filter, false);
-        if let Some(story) = hop.and_then(|hop| story(Cast::new(world), &hop)) {
+        if let Some(story) = hop.and_then(|hop| story(Names::new(world), &hop)) {
             let at = world.now().nanos() as f64 / 1e9;
             all.last_mut().unwrap().1.push((at, story));
         }

@@ -16,7 +16,7 @@ use super::{Scene, Tale, fate, tell, warn};
 
 /// Returns the story of an arrival if the message is forwarded to its stream, or if it has no subscriber.
 pub(super) fn arrives<'a>(scene: &Scene<'a>, sent: EventId) -> Option<Box<Tale<'a>>> {
-    let (_, _, frame) = scene.cast().sent(sent)?;
+    let (_, _, frame) = scene.names().sent(sent)?;
     let message = frame.message()?;
     if let Frame::Server(_) = frame {
         return comes_late(scene, message);
@@ -41,13 +41,13 @@ pub(super) fn arrives<'a>(scene: &Scene<'a>, sent: EventId) -> Option<Box<Tale<'
         if Class::of_frame(frame) != Class::Publish {
             return None;
         }
-        let cast = scene.cast();
+        let names = scene.names();
         let (Entity::Stream { cluster, name }, Some(leader)) =
-            cast.stream_for(*to, &message.subject)?
+            names.stream_for(*to, &message.subject)?
         else {
             return None;
         };
-        let stream = Word::Plain(cluster, cast.world().stream(cluster, &name)?.name);
+        let stream = Word::Plain(cluster, names.world().stream(cluster, &name)?.name);
         let what = Word::The(&message.subject);
         if cluster != scene.cluster() {
             let text = "passed on|{} goes to {}, where {} takes it";
@@ -63,7 +63,7 @@ pub(super) fn arrives<'a>(scene: &Scene<'a>, sent: EventId) -> Option<Box<Tale<'
 
 /// Returns the story of an ack that arrives after its publisher has given up.
 fn comes_late<'a>(scene: &Scene<'a>, message: &Message) -> Option<Box<Tale<'a>>> {
-    let client = scene.cast().world().client(scene.event.place)?;
+    let client = scene.names().world().client(scene.event.place)?;
     let Reply::Stored(ack) = kind_of_reply(message) else { return None };
     // It may be the answer to the same message, published again.
     let ends_call = |event: &Event| {
@@ -84,12 +84,12 @@ fn comes_late<'a>(scene: &Scene<'a>, message: &Message) -> Option<Box<Tale<'a>>>
 
 /// Returns the story of a lost message, if a client waits for it.
 pub(super) fn lost<'a>(scene: &Scene<'a>, sent: EventId) -> Option<Box<Tale<'a>>> {
-    let (_, to, frame) = scene.cast().sent(sent)?;
+    let (_, to, frame) = scene.names().sent(sent)?;
     let message = frame.message()?;
     match Class::of_frame(frame) {
         Class::Publish => warn(84, "lost|{} is lost on its way", &[Word::The(&message.subject)]),
         Class::Ack if matches!(kind_of_reply(message), Reply::Stored(_)) => {
-            let mut clients = scene.cast().world().clients();
+            let mut clients = scene.names().world().clients();
             let waits = clients.any(|(id, state, _)| id == to && state != ProcState::Down);
             if !waits {
                 return None;
@@ -102,7 +102,7 @@ pub(super) fn lost<'a>(scene: &Scene<'a>, sent: EventId) -> Option<Box<Tale<'a>>
 
 /// Returns the story of a lost packet that TCP sends again.
 pub(super) fn late<'a>(scene: &Scene<'a>, sent: EventId) -> Option<Box<Tale<'a>>> {
-    let (_, _, frame) = scene.cast().sent(sent)?;
+    let (_, _, frame) = scene.names().sent(sent)?;
     let what = match Class::of_frame(frame) {
         Class::Publish | Class::Deliver => Word::The(&frame.message()?.subject),
         Class::Ack => Word::Said("the ack"),

@@ -10,7 +10,7 @@ use crate::kernel::{EventKind, ProcId, Span};
 use crate::nats::{Message, json};
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{brief, escaped, short, spelled};
-use crate::view::model::caption_builder::Say;
+use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::bucket::{Kind, Place};
 
 use super::Scene;
@@ -65,16 +65,16 @@ pub(super) enum Word<'a> {
 }
 
 /// Returns one or more sentences.
-pub(super) fn write(scene: &Scene<'_>, text: &str, words: &[Word<'_>]) -> Say {
-    let mut say = Say::about(scene.event.id);
+pub(super) fn write(scene: &Scene<'_>, text: &str, words: &[Word<'_>]) -> CaptionBuilder {
+    let mut out = CaptionBuilder::about(scene.event.id);
     let mut words = words.iter();
     for (n, part) in text.split("{}").enumerate() {
         if let Some(word) = (n > 0).then(|| words.next()).flatten() {
-            say = word.say(scene, say);
+            out = word.out(scene, out);
         }
-        say = say.text(part);
+        out = out.text(part);
     }
-    say
+    out
 }
 
 impl Word<'_> {
@@ -87,39 +87,39 @@ impl Word<'_> {
         }
     }
 
-    fn say(&self, scene: &Scene<'_>, say: Say) -> Say {
-        let cast = scene.cast();
+    fn out(&self, scene: &Scene<'_>, out: CaptionBuilder) -> CaptionBuilder {
+        let names = scene.names();
         let text = match self {
-            Self::Me => return say.who(cast, scene.event.place),
-            Self::Who(process) => return say.who(cast, *process),
-            Self::Alike => return say.all(cast, &scene.alike()),
-            Self::Receivers => return say.all(cast, &receivers(scene)),
+            Self::Me => return out.who(names, scene.event.place),
+            Self::Who(process) => return out.who(names, *process),
+            Self::Alike => return out.all(names, &scene.alike()),
+            Self::Receivers => return out.all(names, &receivers(scene)),
             Self::Plain(cluster, name) | Self::Stream(cluster, name) => {
                 let mut called = Kind::of_name(name).map_or(&***name, Kind::name).to_owned();
-                let streams = cast.world().streams();
+                let streams = names.world().streams();
                 if matches!(self, Self::Stream(..))
                     && streams.iter().any(|s| s.cluster != *cluster && s.name == *name)
                 {
-                    called = format!("{called} in {}", cast.cluster(*cluster));
+                    called = format!("{called} in {}", names.cluster(*cluster));
                 }
                 let entity = Entity::Stream { cluster: *cluster, name: Arc::clone(name) };
-                return say.entity(entity, &called);
+                return out.entity(entity, &called);
             }
-            Self::Code(code) => return say.code(code),
-            Self::Value(value) => return say.code(&escaped(value, VALUE)),
-            Self::Error(error) => return say.code(&error.to_string()),
+            Self::Code(code) => return out.code(code),
+            Self::Value(value) => return out.code(&escaped(value, VALUE)),
+            Self::Error(error) => return out.code(&error.to_string()),
             Self::Refusal(answer) => {
                 let body = json::parse(&answer.payload).unwrap_or_default();
-                return say.code(body["error"]["description"].as_str().unwrap_or_default());
+                return out.code(body["error"]["description"].as_str().unwrap_or_default());
             }
             Self::Name(subject) => {
                 return match Place::of(subject) {
-                    Some(Place::Key { key, .. }) => say.code(key),
-                    Some(Place::Meta { object, .. }) => say.code(&short(&object, VALUE)),
-                    _ => say.code(subject),
+                    Some(Place::Key { key, .. }) => out.code(key),
+                    Some(Place::Meta { object, .. }) => out.code(&short(&object, VALUE)),
+                    _ => out.code(subject),
                 };
             }
-            Self::Cluster(cluster) => cast.cluster(*cluster).to_owned(),
+            Self::Cluster(cluster) => names.cluster(*cluster).to_owned(),
             Self::Said(text) => (*text).to_owned(),
             Self::Number(number) => number.to_string(),
             Self::Spelled(number) => spelled(*number),
@@ -138,7 +138,7 @@ impl Word<'_> {
                 }
             }
         };
-        if say.begins_sentence() { say.text(&capitalized(&text)) } else { say.text(&text) }
+        if out.begins_sentence() { out.text(&capitalized(&text)) } else { out.text(&text) }
     }
 }
 

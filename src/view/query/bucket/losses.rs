@@ -6,7 +6,7 @@ use crate::kernel::{EventId, EventKind, ProcId, Span, Time};
 use crate::nats::LAST_SUBJECT_SEQUENCE;
 use crate::nats::protocol::ClientOp;
 use crate::server::{self, Frame};
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::query::causes::causes;
 use crate::world::bucket::{Bucket, Place};
 use crate::world::{Event, Note};
@@ -36,7 +36,7 @@ pub struct Loss {
 
 impl Loss {
     /// Reads a refusal. Returns none for other events and for other reasons.
-    pub fn of(cast: Cast<'_>, event: &Event) -> Option<Self> {
+    pub fn of(names: Names<'_>, event: &Event) -> Option<Self> {
         let EventKind::Note(Note::Server(server::Note::Rejected { err_code, description, .. })) =
             &event.kind
         else {
@@ -45,7 +45,7 @@ impl Loss {
         if !matches!(err_code, 10_071 | 10_164) {
             return None;
         }
-        causes(cast, event.id).find_map(|cause| {
+        causes(names, event.id).find_map(|cause| {
             let EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } = &cause.kind
             else {
                 return None;
@@ -64,8 +64,8 @@ impl Loss {
 
     /// Returns the refused updates of a bucket whose key has not changed since: at most one for each key and
     /// application, the latest last.
-    pub fn all(cast: Cast<'_>, stream: &Arc<str>, bucket: &Bucket) -> Vec<(String, Self)> {
-        let trace = cast.trace();
+    pub fn all(names: Names<'_>, stream: &Arc<str>, bucket: &Bucket) -> Vec<(String, Self)> {
+        let trace = names.trace();
         let from = EventId(trace.len().saturating_sub(RECENT));
         let mut losses: Vec<(String, Self)> = Vec::new();
         for event in trace.since(from) {
@@ -77,7 +77,7 @@ impl Loss {
             if of != stream {
                 continue;
             }
-            let Some(loss) = Self::of(cast, event) else { continue };
+            let Some(loss) = Self::of(names, event) else { continue };
             let Some(Place::Key { key, .. }) = Place::of(&loss.subject) else { continue };
             let last = bucket.key(key).and_then(|key| key.last());
             let still = match (last, loss.found) {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::*;
 use crate::client::{Call, Draft};
 use crate::view::Entity;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::view::model::{CellKind, Rect, Stage, Tape};
 use crate::view::{Player, PlayerCommand};
 use crate::world::bucket::{Bucket, Kind, ObjectStore, Place, Revision};
@@ -60,7 +60,7 @@ fn a_bucket_is_its_keys_with_the_revisions_that_are_there() {
     let purge = [("KV-Operation", "PURGE"), ("Nats-Rollup", "sub")];
     publish(&mut player, "$KV.config.db.host", &purge, "");
     assert_eq!(numbers(&player, "db.host"), [6], "a purge leaves its marker only");
-    let kinds = cell_kinds(&player.frame().stage, "KV_config");
+    let kinds = cell_kinds(&player.view_model().stage, "KV_config");
     assert!(kinds.contains(&("PURGE".to_owned(), CellKind::Tombstone)), "{kinds:?}");
 }
 
@@ -68,8 +68,8 @@ fn a_bucket_is_its_keys_with_the_revisions_that_are_there() {
 fn what_runs_out_is_marked_with_its_reason() {
     let mut player = player(config_bucket());
     publish(&mut player, "$KV.config.lease", &[("Nats-TTL", "8s")], "mine");
-    let frame = player.frame();
-    let [running] = frame.motion.expiries.as_slice() else { panic!("{:?}", frame.motion.expiries) };
+    let model = player.view_model();
+    let [running] = model.motion.expiries.as_slice() else { panic!("{:?}", model.motion.expiries) };
     assert!(running.left > 0.8 && running.label.text == "8 s", "{running:?}");
     let marker = [("Nats-Marker-Reason", "MaxAge"), ("Nats-Rollup", "sub")];
     publish(&mut player, "$KV.config.lease", &marker, "");
@@ -83,11 +83,11 @@ fn an_update_that_lost_is_marked_until_the_key_changes() {
     let expected = "Nats-Expected-Last-Subject-Sequence";
     publish(&mut player, "$KV.config.db.host", &[(expected, "1")], "stale");
     let name: Arc<str> = "KV_config".into();
-    let losses = |player: &Player| Loss::all(Cast::new(player.world()), &name, &bucket(player));
+    let losses = |player: &Player| Loss::all(Names::new(player.world()), &name, &bucket(player));
     let [(key, loss)] = &losses(&player)[..] else { panic!("{:?}", losses(&player)) };
     assert_eq!((key.as_str(), loss.expected, loss.found), ("db.host", 1, Some(3)));
     assert_eq!(player.world().short_name(loss.by), "admin");
-    let stage = player.frame().stage;
+    let stage = player.view_model().stage;
     let rows = &stage.tapes[0].card.as_ref().unwrap().rows;
     assert_eq!(rows.iter().filter(|row| row.lost.is_some()).count(), 1);
     let at = rows.iter().find_map(|row| row.lost).unwrap();
@@ -105,7 +105,7 @@ fn an_update_that_lost_is_marked_until_the_key_changes() {
 fn a_key_keeps_its_row_when_others_come() {
     let mut player = player(config_bucket());
     let row_of = |player: &mut Player, key: &str| {
-        let stage = player.frame().stage;
+        let stage = player.view_model().stage;
         let rows = &stage.tapes[0].card.as_ref().unwrap().rows;
         rows.iter().map(|row| row.words[0].clone()).find(|name| name.text == key).unwrap()
     };
@@ -116,7 +116,7 @@ fn a_key_keeps_its_row_when_others_come() {
         publish(&mut player, &format!("$KV.config.many.{n:02}"), &[], "x");
     }
     assert_eq!(row_of(&mut player, "db.port"), before);
-    let stage = player.frame().stage;
+    let stage = player.view_model().stage;
     let card = stage.tapes[0].card.clone().unwrap();
     let more = card.more.unwrap().text;
     assert_eq!(more, format!("+{} more keys", 34 - card.rows.len()));
@@ -126,14 +126,14 @@ fn a_key_keeps_its_row_when_others_come() {
 fn the_switch_shows_the_plain_stream_and_the_bucket_again() {
     let mut player = player(config_bucket());
     let stream = Entity::Stream { cluster: 0, name: "KV_config".into() };
-    let as_bucket = player.frame().stage;
+    let as_bucket = player.view_model().stage;
     player.command(PlayerCommand::SwitchView(stream.clone()));
-    let as_stream = player.frame().stage;
+    let as_stream = player.view_model().stage;
     assert!(as_bucket.tapes[0].card.is_some() && as_stream.tapes[0].card.is_none());
     assert_eq!(as_stream.tapes[0].cells.len(), 4);
     assert_eq!(as_bucket.servers, as_stream.servers, "nothing else moves");
     player.command(PlayerCommand::SwitchView(stream));
-    assert_eq!(player.frame().stage, as_bucket);
+    assert_eq!(player.view_model().stage, as_bucket);
 }
 
 #[test]
@@ -148,7 +148,7 @@ fn a_store_is_its_objects_with_their_chunks_and_what_belongs_to_none() {
     assert!(seen.objects.iter().all(|object| !object.is_broken()));
     let [orphan] = seen.orphans.as_slice() else { panic!("{seen:?}") };
     assert_eq!((orphan.chunks.as_slice(), orphan.bytes), (&[7, 8][..], 128));
-    let kinds = cell_kinds(&player.frame().stage, "OBJ_assets");
+    let kinds = cell_kinds(&player.view_model().stage, "OBJ_assets");
     assert!(kinds.contains(&("meta".to_owned(), CellKind::Old)), "{kinds:?}");
     assert_eq!(kinds.iter().filter(|(_, kind)| *kind == CellKind::Orphan).count(), 2);
 }
@@ -178,7 +178,7 @@ fn told(player: &mut Player) -> String {
         if player.world().position() == before {
             break;
         }
-        said.push(player.frame().caption.text());
+        said.push(player.view_model().caption.text());
     }
     said.join("\n")
 }
@@ -207,7 +207,7 @@ fn captions_say_what_messages_mean_beside_what_they_are() {
     }
     let stale = [("Nats-Expected-Last-Subject-Sequence", "3")];
     ask(&mut player, "$KV.config.db.host", &stale, "late");
-    let started = player.frame().caption.text();
+    let started = player.view_model().caption.text();
     assert_eq!(
         started,
         "admin updates config/db.host, if it is still at revision 3, and waits for the ack."
@@ -227,13 +227,13 @@ fn captions_say_what_messages_mean_beside_what_they_are() {
 
 #[test]
 fn the_inspector_lists_keys_with_their_cells_and_objects_with_their_copies() {
-    use crate::view::model::{Holding, Section};
-    let holdings = |player: &mut Player, name: &str| -> Vec<Holding> {
+    use crate::view::model::{Section, StoredEntry};
+    let holdings = |player: &mut Player, name: &str| -> Vec<StoredEntry> {
         let entity = Entity::Stream { cluster: 0, name: name.into() };
         player.command(PlayerCommand::Select(Some(entity)));
-        let inspection = player.frame().inspection.unwrap();
+        let inspection = player.view_model().inspection.unwrap();
         match &inspection.tabs[0].sections[0] {
-            Section::Holdings { rows, .. } => rows.clone(),
+            Section::Entries { rows, .. } => rows.clone(),
             other => panic!("{other:?}"),
         }
     };
@@ -268,10 +268,10 @@ fn an_application_tells_what_it_knows_of_its_bucket() {
     let api = player.world().process("api").unwrap();
     player.command(PlayerCommand::Select(Some(Entity::App(api))));
     publish(&mut player, "$KV.config.db.host", &[], "db-7.internal");
-    let frame = player.frame();
-    let pill = frame.stage.apps.iter().find(|app| app.process == api).unwrap();
+    let model = player.view_model();
+    let pill = model.stage.apps.iter().find(|app| app.process == api).unwrap();
     assert_eq!((pill.icon, pill.leads), (AppIcon::Config, false));
-    let inspection = frame.inspection.unwrap();
+    let inspection = model.inspection.unwrap();
     let tables = inspection.tabs[0].sections.iter().filter_map(|section| match section {
         Section::Table { rows, .. } => Some(rows),
         _ => None,
@@ -288,8 +288,8 @@ fn an_upload_is_told_chunk_by_chunk_and_at_its_end_becomes_an_object() {
     let call = Call::Object(Box::new(put));
     player.command(PlayerCommand::Act(Input::Call { client: "cli".to_owned(), call }));
     let steps = told(&mut player);
-    let cast = Cast::new(player.world());
-    let events = cast.trace().iter().map(|event| crate::view::caption::event(cast, event).text());
+    let names = Names::new(player.world());
+    let events = names.trace().iter().map(|event| crate::view::caption::event(names, event).text());
     let said = events.chain([steps]).collect::<Vec<_>>().join("\n");
     for sentence in [
         "cli uploads a chunk of 5 B to store assets: it publishes $O.assets.C.",
@@ -308,7 +308,7 @@ fn an_upload_that_got_its_name_is_not_said_to_be_gone() {
     let call = Call::Object(Op::put("assets", "film.mkv", content).into());
     player.command(PlayerCommand::Act(Input::Call { client: "cli".to_owned(), call }));
     let notes = |player: &mut Player| -> Vec<String> {
-        let stage = player.frame().stage;
+        let stage = player.view_model().stage;
         let rows = &stage.tapes[0].card.as_ref().unwrap().rows;
         rows.iter().map(|row| row.words.last().unwrap().text.clone()).collect()
     };

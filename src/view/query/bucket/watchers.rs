@@ -2,7 +2,7 @@
 
 use crate::kernel::ProcId;
 use crate::nats::api::ConsumerConfig;
-use crate::view::base::names::Cast;
+use crate::view::base::names::Names;
 use crate::world::ConsumerView;
 use crate::world::bucket::Place;
 
@@ -21,10 +21,10 @@ pub struct Watcher {
 impl Watcher {
     /// Describes a consumer. Returns none for a durable one, whose name says enough, and for one of a mirror
     /// or source.
-    pub fn of(cast: Cast<'_>, consumer: &ConsumerView<'_>) -> Option<Self> {
+    pub fn of(names: Names<'_>, consumer: &ConsumerView<'_>) -> Option<Self> {
         let config: &ConsumerConfig =
             consumer.config().filter(|config| !config.is_durable() && !config.sourcing)?;
-        let reader = cast.reader(&config.deliver_subject);
+        let reader = names.reader(&config.deliver_subject);
         let mut does =
             if reader.is_some_and(|(_, goes_on)| !goes_on) { "reads" } else { "watches" };
         let mut what: Vec<String> = Vec::new();
@@ -44,8 +44,8 @@ impl Watcher {
     }
 
     /// Returns a short text: "api watches db.*".
-    pub fn text(&self, cast: Cast<'_>) -> String {
-        let who = self.app.map(|app| format!("{} ", cast.name(app)));
+    pub fn text(&self, names: Names<'_>) -> String {
+        let who = self.app.map(|app| format!("{} ", names.name(app)));
         format!("{}{} {}", who.unwrap_or_default(), self.does, self.what)
     }
 }

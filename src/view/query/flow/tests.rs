@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::client::Call;
-use crate::view::model::{CellKind, Frame, Section};
+use crate::view::model::{CellKind, Section, ViewModel};
 use crate::view::{LayoutHints, Player, PlayerCommand};
 use crate::world::Input;
 use crate::world::faults::CUT;
@@ -58,14 +58,14 @@ fn mirror() -> Entity {
     Entity::Flow { cluster: 1, stream: "ORDERS_MIRROR".into(), source: 0 }
 }
 
-fn badge(frame: &Frame) -> String {
-    let tape = frame.stage.tapes.iter().find(|tape| tape.badge.is_some()).unwrap();
+fn badge(model: &ViewModel) -> String {
+    let tape = model.stage.tapes.iter().find(|tape| tape.badge.is_some()).unwrap();
     tape.badge.as_ref().unwrap().label.text.clone()
 }
 
 /// Returns the texts of facts and tables on the first tab of the inspector.
-fn told(frame: &Frame) -> String {
-    let inspection = frame.inspection.as_ref().unwrap();
+fn told(model: &ViewModel) -> String {
+    let inspection = model.inspection.as_ref().unwrap();
     let mut text = String::new();
     for section in &inspection.tabs[0].sections {
         match section {
@@ -91,11 +91,11 @@ fn told(frame: &Frame) -> String {
 fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
     let mut player = player();
     publish(&mut player);
-    let frame = player.frame();
-    let [line] = &frame.stage.flows[..] else { panic!("{:?}", frame.stage.flows) };
+    let model = player.view_model();
+    let [line] = &model.stage.flows[..] else { panic!("{:?}", model.stage.flows) };
     assert_eq!((line.entity.clone(), line.state, line.flows), (mirror(), FlowState::InStep, 1));
     let tape = |cluster: usize| {
-        let mut tapes = frame.stage.tapes.iter();
+        let mut tapes = model.stage.tapes.iter();
         tapes
             .find(|t| matches!(&t.entity, Entity::Stream { cluster: c, .. } if *c == cluster))
             .unwrap()
@@ -105,8 +105,8 @@ fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
     assert!((tape(0).right() - first.x).abs() < 5.0, "it leaves the origin's tape at its right");
     assert!((tape(1).x - last.x).abs() < 5.0, "and comes to the mirror's at its left");
     assert_eq!(line.a11y, "mirror ORDERS_MIRROR in eu-west of ORDERS in us-east: up to date");
-    assert_eq!(badge(&frame), "up to date");
-    let words = frame.stage.tapes.iter().filter_map(|tape| tape.kind.as_ref());
+    assert_eq!(badge(&model), "up to date");
+    let words = model.stage.tapes.iter().filter_map(|tape| tape.kind.as_ref());
     assert!(words.map(|kind| kind.text.as_str()).any(|text| text == "mirror · R3"));
 }
 
@@ -115,14 +115,14 @@ fn a_selected_flow_tells_of_the_consumer_that_nobody_sees() {
     let mut player = player();
     publish(&mut player);
     player.command(PlayerCommand::Select(Some(mirror())));
-    let frame = player.frame();
-    let line = &frame.stage.flows[0];
+    let model = player.view_model();
+    let line = &model.stage.flows[0];
     assert!(line.selected);
     assert!(line.plate.as_ref().unwrap().label.text.ends_with("up to date"), "{:?}", line.plate);
-    let inspection = frame.inspection.as_ref().unwrap();
+    let inspection = model.inspection.as_ref().unwrap();
     assert_eq!(inspection.title, "ORDERS → ORDERS_MIRROR");
     assert_eq!(inspection.place, "from us-east to eu-west");
-    let told_now = told(&frame);
+    let told_now = told(&model);
     for words in ["consumer: JS_MIRROR_", "internal push consumer", "copies: everything"] {
         assert!(told_now.contains(words), "{words}: {told_now}");
     }
@@ -130,15 +130,15 @@ fn a_selected_flow_tells_of_the_consumer_that_nobody_sees() {
     // The origin lists it as well.
     let origin = Entity::Stream { cluster: 0, name: "ORDERS".into() };
     player.command(PlayerCommand::Select(Some(origin)));
-    let frame = player.frame();
-    let said = told(&frame);
+    let model = player.view_model();
+    let said = told(&model);
     assert!(
         said.contains(
             "Mirrors and sources\n| eu-west ORDERS_MIRROR | mirror, up to date | JS_MIRROR_"
         ),
         "{said}"
     );
-    assert!(frame.stage.flows[0].highlighted, "its flows stand out");
+    assert!(model.stage.flows[0].highlighted, "its flows stand out");
 }
 
 #[test]
@@ -150,20 +150,20 @@ fn a_mirror_that_is_cut_off_has_no_contact_until_it_catches_up() {
     let checkout = player.world().process("checkout").unwrap();
     player.command(PlayerCommand::Press(checkout));
     wait(&mut player, 5);
-    let frame = player.frame();
-    assert_eq!(frame.stage.flows[0].state, FlowState::Stalled);
-    let said = badge(&frame);
+    let model = player.view_model();
+    assert_eq!(model.stage.flows[0].state, FlowState::Stalled);
+    let said = badge(&model);
     assert!(said.starts_with("no contact ") && said.ends_with("1 behind"), "{said}");
-    assert!(frame.stage.summary.contains("no contact"), "{}", frame.stage.summary);
+    assert!(model.stage.summary.contains("no contact"), "{}", model.stage.summary);
     wait(&mut player, 50);
-    let frame = player.frame();
-    assert_eq!(frame.stage.flows[0].state, FlowState::Unreachable, "{}", badge(&frame));
+    let model = player.view_model();
+    assert_eq!(model.stage.flows[0].state, FlowState::Unreachable, "{}", badge(&model));
     player.command(PlayerCommand::Select(Some(mirror())));
-    let said = told(&player.frame());
+    let said = told(&player.view_model());
     assert!(said.contains("failed attempts"), "{said}");
     act(&mut player, Input::Heal { a, b });
     wait(&mut player, 5);
-    assert_eq!(badge(&player.frame()), "up to date");
+    assert_eq!(badge(&player.view_model()), "up to date");
 }
 
 #[test]
@@ -173,11 +173,11 @@ fn what_is_deleted_at_the_origin_is_seen_to_stay_in_the_mirror() {
         publish(&mut player);
     }
     let kept = |player: &mut Player| -> Vec<(usize, u64)> {
-        let frame = player.frame();
-        let tapes = frame.stage.tapes.iter().enumerate();
+        let model = player.view_model();
+        let tapes = model.stage.tapes.iter().enumerate();
         tapes
             .flat_map(|(n, tape)| {
-                let kept = tape.cells.iter().filter(|cell| cell.kind == CellKind::Kept);
+                let kept = tape.cells.iter().filter(|cell| cell.kind == CellKind::Retained);
                 kept.map(move |cell| (n, cell.seq))
             })
             .collect()
@@ -188,7 +188,7 @@ fn what_is_deleted_at_the_origin_is_seen_to_stay_in_the_mirror() {
     api(&mut player, "STREAM.PURGE.ORDERS", "");
     assert_eq!(kept(&mut player), [(1, 1), (1, 2), (1, 3)]);
     player.command(PlayerCommand::Select(Some(mirror())));
-    let said = told(&player.frame());
+    let said = told(&player.view_model());
     assert!(said.contains("Removed in ORDERS in us-east, still kept here"), "{said}");
     assert!(said.contains("| 2 | orders.new | "), "{said}");
 }
@@ -206,13 +206,13 @@ fn sources_name_what_they_take_and_what_becomes_of_it() {
     wait(&mut player, 3);
     let all = Entity::Flow { cluster: 0, stream: "ALL".into(), source: 0 };
     player.command(PlayerCommand::Select(Some(all.clone())));
-    let frame = player.frame();
-    let line = frame.stage.flows.iter().find(|line| line.entity == all).unwrap();
+    let model = player.view_model();
+    let line = model.stage.flows.iter().find(|line| line.entity == all).unwrap();
     assert_eq!(
         line.a11y,
         "ALL in us-east copies from ORDERS in us-east, orders.new → all.new: up to date"
     );
-    let said = told(&frame);
+    let said = told(&model);
     assert!(said.contains("| orders.new | all.new"), "{said}");
     // A message from there is told apart from one that was published here.
     api(&mut player, "STREAM.PURGE.ORDERS", "");
@@ -235,12 +235,12 @@ fn flows_of_folded_clusters_are_one_line_but_for_what_is_looked_at() {
         wait(&mut player, 2);
     }
     publish(&mut player);
-    assert_eq!(player.frame().stage.flows.len(), 3);
+    assert_eq!(player.view_model().stage.flows.len(), 3);
     for cluster in [0, 1] {
         player.command(PlayerCommand::Fold(cluster));
     }
-    let frame = player.frame();
-    let [line] = &frame.stage.flows[..] else { panic!("{:?}", frame.stage.flows) };
+    let model = player.view_model();
+    let [line] = &model.stage.flows[..] else { panic!("{:?}", model.stage.flows) };
     assert_eq!((line.flows, line.state), (3, FlowState::InStep));
     assert!(line.a11y.matches("of ORDERS in us-east").count() == 3, "{}", line.a11y);
     assert!(
@@ -252,7 +252,7 @@ fn flows_of_folded_clusters_are_one_line_but_for_what_is_looked_at() {
     let entity = line.entity.clone();
     // The inspector of the line lists them all, whatever fits on the stage.
     player.command(PlayerCommand::Select(Some(entity)));
-    let inspection = player.frame().inspection.unwrap();
+    let inspection = player.view_model().inspection.unwrap();
     let listed = inspection.tabs[0].sections.iter().find_map(|section| match section {
         Section::Table { title: Some(title), rows, .. }
             if title.starts_with("3 streams copied between") =>
@@ -263,7 +263,7 @@ fn flows_of_folded_clusters_are_one_line_but_for_what_is_looked_at() {
     });
     assert_eq!(listed, Some(3));
     player.command(PlayerCommand::Select(Some(mirror())));
-    let flows = player.frame().stage.flows.clone();
+    let flows = player.view_model().stage.flows.clone();
     assert_eq!(flows.iter().map(|line| line.flows).sum::<usize>(), 3);
     assert!(flows.len() == 2 && flows.iter().any(|line| line.selected && line.flows == 1));
 }
@@ -275,14 +275,14 @@ fn badges_are_on_their_tapes_and_nothing_is_written_over_anything() {
         publish(&mut player);
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
         player.command(PlayerCommand::SetHints(hints));
-        let frame = player.frame();
-        let Some(tape) = frame.stage.tapes.iter().find(|tape| tape.badge.is_some()) else {
+        let model = player.view_model();
+        let Some(tape) = model.stage.tapes.iter().find(|tape| tape.badge.is_some()) else {
             // In a summary, a line of text replaces the badge.
-            assert!(width < 792.0 && frame.stage.tapes.iter().all(|tape| tape.line.is_some()));
+            assert!(width < 792.0 && model.stage.tapes.iter().all(|tape| tape.line.is_some()));
             continue;
         };
         let badge = tape.badge.as_ref().unwrap();
-        let panel = &frame.stage.clusters[1].rect;
+        let panel = &model.stage.clusters[1].rect;
         assert!(panel.contains(&badge.rect), "{width}: {badge:?}");
         assert!(badge.rect.contains(&badge.label.rect()), "{width}: {badge:?}");
         assert!(!badge.rect.overlaps(&tape.name.rect()), "{width}: {badge:?}");
@@ -297,7 +297,7 @@ fn badges_are_on_their_tapes_and_nothing_is_written_over_anything() {
 #[test]
 fn between_two_summaries_there_is_one_line_with_a_tip_at_each_end() {
     let mut player = Player::new(World::new(whole_picture()).unwrap());
-    let stage = player.frame().stage;
+    let stage = player.view_model().stage;
     assert!(stage.clusters.iter().all(|cluster| cluster.fold.as_ref().is_some_and(|f| f.folded)));
     let all = Flow::all(player.world());
     let between = all.iter().filter(|flow| flow.origin_cluster != Some(flow.cluster)).count();
