@@ -3,9 +3,11 @@
 //! All of it is integer arithmetic: what the CLI rounds with floats gives the same result here on every
 //! machine.
 
+use jiff::civil::DateTime;
+
 use crate::kernel::{Ratio, Span, Time};
 pub(crate) use crate::nats::json::pretty as pretty_json;
-use crate::nats::time::{Calendar, go_duration};
+use crate::nats::time::{go_duration, utc};
 
 const MILLI: u64 = 1_000_000;
 const SECOND: u64 = 1_000_000_000;
@@ -23,14 +25,10 @@ pub(crate) fn comma(value: i128) -> String {
     text
 }
 
-/// Returns a text with a capital first letter. Only ASCII letters change: the tables of all others would
-/// take 12 kB of the page's module, compressed.
+/// Returns a text with a capital first letter.
 pub(crate) fn capitalized(text: &str) -> String {
-    let mut text = text.to_owned();
-    if let Some(first) = text.get_mut(..1) {
-        first.make_ascii_uppercase();
-    }
-    text
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
 /// Formats a size in units of 1024: `512 B`, `1.5 KiB`, `12 MiB`. Below ten units it has one decimal.
@@ -83,8 +81,12 @@ pub(crate) fn duration(span: Span) -> String {
 
 /// Formats the time of day as in the CLI's log: `09:00:00`.
 pub(crate) fn clock(at: Time) -> String {
-    let Calendar { hour, minute, second, .. } = Calendar::of(at);
-    format!("{hour:02}:{minute:02}:{second:02}")
+    utc(at).strftime("%T").to_string()
+}
+
+/// Formats a date and a time of day: `2026-01-05 09:00:00`.
+pub(crate) fn date_time(at: DateTime) -> String {
+    at.strftime("%F %T").to_string()
 }
 
 /// Formats an RFC 3339 time of the API like Go's `%v`: `2026-01-05 09:00:00.25 +0000 UTC`.
@@ -194,6 +196,8 @@ mod tests {
         assert_eq!(comma(0), "0");
         assert_eq!(comma(1_234_567), "1,234,567");
         assert_eq!(comma(-1_000), "-1,000");
+        assert_eq!(date_time(utc(Time(1))), "2026-01-05 09:00:00");
+        assert_eq!(capitalized("école"), "École");
         assert_eq!(clock(Time(3_661 * SECOND)), "10:01:01");
         assert_eq!(go_time("2026-01-05T09:00:00.25Z"), "2026-01-05 09:00:00.25 +0000 UTC");
     }

@@ -36,6 +36,7 @@ mod table;
 mod template;
 mod topology;
 mod usage;
+mod width;
 mod world_facts;
 
 #[cfg(test)]

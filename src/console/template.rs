@@ -2,7 +2,7 @@
 
 use crate::kernel::{Rng, Time};
 use crate::nats::nuid;
-use crate::nats::time::{Calendar, rfc3339};
+use crate::nats::time::{rfc3339, utc};
 
 use super::facts::Facts;
 use super::plan::{Invocation, Verb};
@@ -65,9 +65,7 @@ fn fill(text: &str, now: Time, rng: &mut Rng, many: bool) -> String {
 
 /// Formats the time of day in Go's "kitchen" format: `3:04PM`.
 fn kitchen(at: Time) -> String {
-    let Calendar { hour, minute, .. } = Calendar::of(at);
-    let half = if hour < 12 { "AM" } else { "PM" };
-    format!("{}:{minute:02}{half}", (hour + 11) % 12 + 1)
+    utc(at).strftime("%-I:%M%p").to_string()
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use windtunnel::nats::time::Calendar;
+use windtunnel::nats::time::utc_unix;
 
 use super::clock::unix_ns;
 
@@ -78,10 +78,5 @@ fn open(path: &Path) -> io::Result<File> {
 
 /// The time, in UTC, with a space behind it.
 fn now() -> String {
-    let at = Calendar::of_unix(i128::from(unix_ns()));
-    let micros = at.nanos / 1_000;
-    format!(
-        "{:04}/{:02}/{:02} {:02}:{:02}:{:02}.{micros:06} ",
-        at.year, at.month, at.day, at.hour, at.minute, at.second
-    )
+    utc_unix(unix_ns().into()).strftime("%Y/%m/%d %T%.6f ").to_string()
 }

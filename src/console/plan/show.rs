@@ -2,14 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use unicode_width::UnicodeWidthStr;
+
 use crate::console::columns::Columns;
-use crate::console::format::{comma, duration, ibytes};
+use crate::console::format::{comma, date_time, duration, ibytes};
+use crate::console::width::align_right;
 use crate::kernel::{Span, Time};
 use crate::nats::api::{
     ClusterInfo, Compression, Discard, PersistMode, Retention, SourceInfo, Stamp, Storage,
     StreamConfig, StreamInfo, StreamSource,
 };
-use crate::nats::time::Calendar;
+use crate::nats::time::utc;
 
 /// The prefix of the server's own metadata.
 const RESERVED: &str = "_nats.";
@@ -45,7 +48,7 @@ pub(super) fn stream(info: &StreamInfo, state_only: bool) -> Vec<String> {
 
 /// Formats a moment as date and time of day; if there is none, as the year 1, like Go.
 pub(super) fn date(at: Stamp) -> String {
-    at.0.map_or_else(|| "0001-01-01 00:00:00".to_owned(), |at| Calendar::of(at).local())
+    at.0.map_or_else(|| "0001-01-01 00:00:00".to_owned(), |at| date_time(utc(at)))
 }
 
 /// Formats the time from one moment to another; "never" if there is none.
@@ -291,10 +294,12 @@ fn state(block: &mut Columns, info: &StreamInfo) {
     if state.num_subjects > 0 {
         block.row("Number of Subjects", comma(state.num_subjects.into()));
     }
-    let names = info.alternates.iter().map(|a| a.name.len()).max().unwrap_or(0);
-    let clusters = info.alternates.iter().map(|a| a.cluster.len()).max().unwrap_or(0);
+    let names = info.alternates.iter().map(|a| a.name.width()).max().unwrap_or(0);
+    let clusters = info.alternates.iter().map(|a| a.cluster.width()).max().unwrap_or(0);
     for (i, other) in info.alternates.iter().enumerate() {
-        let mut text = format!("{:>names$}: Cluster: {:>clusters$}", other.name, other.cluster);
+        let (name, cluster) =
+            (align_right(&other.name, names), align_right(&other.cluster, clusters));
+        let mut text = format!("{name}: Cluster: {cluster}");
         if !other.domain.is_empty() {
             text.push_str(&format!(" Domain: {}", other.domain));
         }

@@ -1,14 +1,14 @@
 //! `Information for Consumer …`: the block in which the CLI shows a consumer.
 
 use crate::console::columns::Columns;
-use crate::console::format::{comma, duration, go_time};
+use crate::console::format::{comma, date_time, duration, go_time};
 use crate::console::plan::show::{ago, own_metadata, server_metadata};
 use crate::kernel::Span;
 use crate::nats::api::{
     AckPolicy, ClusterInfo, ConsumerConfig, ConsumerInfo, DeliverPolicy, Moment, PriorityPolicy,
     ReplayPolicy, SequenceInfo, Stamp,
 };
-use crate::nats::time::{Calendar, go_duration};
+use crate::nats::time::{go_duration, utc, utc_unix};
 
 use super::config::rate;
 
@@ -21,7 +21,7 @@ pub(super) fn consumer(info: &ConsumerInfo, state_only: bool) -> Vec<String> {
     let ConsumerInfo { stream_name, name, created, .. } = info;
     let created = created.0.map_or_else(
         || "0001-01-01T00:00:00Z".to_owned(),
-        |at| format!("{}Z", Calendar::of(at).local().replace(' ', "T")),
+        |at| utc(at).strftime("%FT%TZ").to_string(),
     );
     let mut block =
         Columns::new(format!("{kind} for Consumer {stream_name} > {name} created {created}"));
@@ -225,7 +225,7 @@ fn state(block: &mut Columns, info: &ConsumerInfo) {
     if info.paused {
         let left = seconds(info.pause_remaining);
         let until = info.ts.0.map(|at| at + Span(u64::try_from(info.pause_remaining).unwrap_or(0)));
-        let until = until.map_or_else(String::new, |at| Calendar::of(at).local());
+        let until = until.map_or_else(String::new, |at| date_time(utc(at)));
         block.row("Paused Until", format!("{until} ({left} remaining)"));
     }
     if config.priority_policy == PriorityPolicy::PinnedClient {
@@ -256,7 +256,7 @@ fn sequences(at: &SequenceInfo, what: &str, now: Stamp) -> String {
 
 /// Formats a moment as date and time of day.
 pub(super) fn date(moment: &Moment) -> String {
-    Calendar::of_unix(moment.unix_ns()).local()
+    date_time(utc_unix(moment.unix_ns()))
 }
 
 /// Formats a duration, rounded to the second, as Go does.

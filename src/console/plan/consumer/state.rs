@@ -1,6 +1,6 @@
 //! `nats consumer info`, `state`, `pause`, `resume`, `unpin` and `cluster step-down`.
 
-use crate::console::format::{pretty_json, quoted};
+use crate::console::format::{date_time, pretty_json, quoted};
 use crate::console::plan::Invocation;
 use crate::console::plan::cluster::{preferred, watch_election};
 use crate::console::plan::stream::confirm;
@@ -9,7 +9,7 @@ use crate::kernel::Span;
 use crate::nats::api::response::{Nothing, Success};
 use crate::nats::api::{ConsumerPaused, Moment, PriorityPolicy, to_json_text};
 use crate::nats::json::as_json;
-use crate::nats::time::Calendar;
+use crate::nats::time::utc;
 
 use super::config::moment;
 use super::{load, pick, show};
@@ -64,7 +64,7 @@ pub(crate) fn resume(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let (stream, name) = (&info.stream_name, &info.name);
     send_pause(run, stream, name, None)?;
     let left = Span(u64::try_from(info.pause_remaining).unwrap_or(0));
-    let until = Calendar::of(info.ts.0.unwrap_or(run.at()) + left).local();
+    let until = date_time(utc(info.ts.0.unwrap_or(run.at()) + left));
     run.print(format!(
         "Consumer {stream} > {name} was resumed while previously paused until {until}"
     ));

@@ -1,11 +1,12 @@
 //! Cron patterns of six fields, seconds first, as the message scheduler reads them.
 
-use super::zone::Zone;
-use crate::nats::time::Calendar;
+use jiff::civil::{Date, DateTime};
+use jiff::tz::TimeZone;
+use jiff::{SignedDuration, Timestamp};
 
 const SECOND: i128 = 1_000_000_000;
-/// The number of days to search for a match.
-const HORIZON: i64 = 5 * 366;
+/// The number of years after the current one in which the server searches for a match.
+const HORIZON: i16 = 5;
 const MONTHS: &[&str] =
     &["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const WEEKDAYS: &[&str] = &["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
@@ -51,47 +52,56 @@ impl Cron {
         })
     }
 
-    /// Returns the first matching time after this one, in nanoseconds since 1970; none if there is none
-    /// within five years.
-    pub(super) fn next(&self, after: i128, zone: Zone) -> Option<i128> {
-        let today = zone.local_seconds(after).div_euclid(86_400);
-        (today..today + HORIZON).filter(|day| self.has_day(*day)).find_map(|day| {
-            self.times().find_map(|second| {
-                let at = i128::from(zone.unix_seconds(day * 86_400 + second)?) * SECOND;
-                (at > after).then_some(at)
-            })
-        })
+    /// Returns the first time after this one at which the clocks of a zone show a match, in nanoseconds since
+    /// 1970; none if there is none within five years. As on the real server, a time of day matches twice when
+    /// the clocks go back over it, and not at all when they skip it.
+    pub(super) fn next(&self, after: i128, zone: &TimeZone) -> Option<i128> {
+        let second = i64::try_from(after.div_euclid(SECOND) + 1).ok()?;
+        let mut at = Timestamp::from_second(second).ok()?;
+        let last_year = zone.to_datetime(at).year() + HORIZON;
+        loop {
+            let local = zone.to_datetime(at);
+            if local.year() > last_year {
+                return None;
+            }
+            let Some(wait) = self.time_to_skip(local) else { return Some(at.as_nanosecond()) };
+            let later = at.checked_add(wait).ok()?;
+            // The wait was measured on the local clock, so it holds only until that is changed.
+            at = zone.following(at).next().map_or(later, |change| change.timestamp().min(later));
+        }
     }
 
-    fn has_day(&self, day: i64) -> bool {
-        let date = Calendar::of_unix(i128::from(day) * 86_400 * SECOND);
-        // 1970 began on a Thursday.
-        let weekday = (day + 4).rem_euclid(7) as u32;
-        let (by_day, by_weekday) = (self.days.has(date.day), self.weekdays.has(weekday));
-        self.months.has(date.month)
+    /// Returns the rest of the day, hour, minute or second that does not match; none if all of them do.
+    fn time_to_skip(&self, local: DateTime) -> Option<SignedDuration> {
+        let unit = if !self.has_day(local.date()) {
+            86_400
+        } else if !self.hours.has(local.hour()) {
+            3_600
+        } else if !self.minutes.has(local.minute()) {
+            60
+        } else if !self.seconds.has(local.second()) {
+            1
+        } else {
+            return None;
+        };
+        let since_midnight = local.duration_since(local.start_of_day()).as_secs();
+        Some(SignedDuration::from_secs(unit - since_midnight % unit))
+    }
+
+    fn has_day(&self, date: Date) -> bool {
+        let by_day = self.days.has(date.day());
+        let by_weekday = self.weekdays.has(date.weekday().to_sunday_zero_offset());
+        self.months.has(date.month())
             && if self.days.all || self.weekdays.all {
                 by_day && by_weekday
             } else {
                 by_day || by_weekday
             }
     }
-
-    /// Returns the matching seconds of a day.
-    fn times(&self) -> impl Iterator<Item = i64> {
-        let Self { seconds, minutes, hours, .. } = *self;
-        let hours = (0..24).filter(move |hour| hours.has(*hour));
-        hours.flat_map(move |hour| {
-            let minutes = (0..60).filter(move |minute| minutes.has(*minute));
-            minutes.flat_map(move |minute| {
-                let seconds = (0..60).filter(move |second| seconds.has(*second));
-                seconds.map(move |second| i64::from(hour * 3_600 + minute * 60 + second))
-            })
-        })
-    }
 }
 
 impl Field {
-    fn has(self, value: u32) -> bool {
+    fn has(self, value: i8) -> bool {
         self.bits >> value & 1 == 1
     }
 
@@ -134,12 +144,15 @@ impl Field {
 
 #[cfg(test)]
 mod tests {
+    use jiff::tz::TimeZoneDatabase;
+
     use super::*;
     use crate::nats::time::{parse_rfc3339, rfc3339_unix};
 
     fn next(pattern: &str, after: &str, zone: &str) -> Option<String> {
         let after = parse_rfc3339(after).unwrap();
-        let at = Cron::parse(pattern)?.next(after, Zone::named(zone)?)?;
+        let zone = TimeZoneDatabase::bundled().get(zone).unwrap();
+        let at = Cron::parse(pattern)?.next(after, &zone)?;
         Some(rfc3339_unix(at))
     }
 
@@ -167,9 +180,56 @@ mod tests {
         assert_eq!(midnight("2026-01-05T09:00:00Z", "America/New_York"), "2026-01-06T05:00:00Z");
         assert_eq!(midnight("2026-07-05T09:00:00Z", "America/New_York"), "2026-07-06T04:00:00Z");
         assert_eq!(midnight("2026-07-05T09:00:00Z", "Europe/Berlin"), "2026-07-05T22:00:00Z");
-        // 02:30 does not exist on the day the clocks go forward.
-        let skipped = next("0 30 2 * * *", "2026-03-29T00:00:00Z", "Europe/Berlin");
-        assert_eq!(skipped.as_deref(), Some("2026-03-30T00:30:00Z"));
+        assert_eq!(midnight("2026-01-05T09:00:00Z", "Asia/Kathmandu"), "2026-01-05T18:15:00Z");
+    }
+
+    #[test]
+    fn cairo_has_summer_time() {
+        let nine = |after| next("0 0 9 * * *", after, "Africa/Cairo").unwrap();
+        assert_eq!(nine("2026-01-05T00:00:00Z"), "2026-01-05T07:00:00Z");
+        assert_eq!(nine("2026-07-01T00:00:00Z"), "2026-07-01T06:00:00Z");
+    }
+
+    #[test]
+    fn a_repeated_hour_matches_twice_and_a_skipped_one_never() {
+        for (pattern, after, at) in [
+            // Berlin's clocks go back from 03:00 to 02:00 at 01:00 UTC.
+            ("0 * * * * *", "2026-10-25T00:59:00Z", "2026-10-25T01:00:00Z"),
+            ("0 30 2 * * *", "2026-10-24T12:00:00Z", "2026-10-25T00:30:00Z"),
+            ("0 30 2 * * *", "2026-10-25T00:30:00Z", "2026-10-25T01:30:00Z"),
+            ("0 30 2 * * *", "2026-10-25T01:30:00Z", "2026-10-26T01:30:00Z"),
+            // They go forward from 02:00 to 03:00 at 01:00 UTC, so that day has 23 hours.
+            ("0 * * * * *", "2026-03-29T00:59:00Z", "2026-03-29T01:00:00Z"),
+            ("0 30 2 * * *", "2026-03-29T00:00:00Z", "2026-03-30T00:30:00Z"),
+            ("0 0 0 * * mon", "2026-03-28T12:00:00Z", "2026-03-29T22:00:00Z"),
+        ] {
+            let found = next(pattern, after, "Europe/Berlin");
+            assert_eq!(found.as_deref(), Some(at), "{pattern} after {after}");
+        }
+    }
+
+    #[test]
+    fn the_search_skips_no_match_around_changes_of_the_clocks() {
+        // A change by an hour, one by half an hour, and two at midnight.
+        for name in ["America/New_York", "Australia/Lord_Howe", "Africa/Cairo", "America/Santiago"]
+        {
+            let zone = TimeZoneDatabase::bundled().get(name).unwrap();
+            for change in zone.following("2026-01-01T00:00:00Z".parse().unwrap()).take(2) {
+                let start = change.timestamp() - SignedDuration::from_hours(30);
+                for pattern in ["0 15,45 0-2,23 * * *", "0 0 0 * * mon,sat", "0 0 * * * sun,fri"] {
+                    let cron = Cron::parse(pattern).unwrap();
+                    let quarters = (1..300).map(|n| start + SignedDuration::from_mins(15 * n));
+                    let mut last = start.as_nanosecond();
+                    for at in
+                        quarters.filter(|at| cron.time_to_skip(zone.to_datetime(*at)).is_none())
+                    {
+                        assert_eq!(cron.next(last, &zone), Some(at.as_nanosecond()), "{name} {at}");
+                        last = at.as_nanosecond();
+                    }
+                    assert_ne!(last, start.as_nanosecond(), "{name}: {pattern} never matched");
+                }
+            }
+        }
     }
 
     #[test]

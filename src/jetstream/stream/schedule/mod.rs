@@ -3,7 +3,6 @@
 
 mod cron;
 mod pattern;
-mod zone;
 
 use std::sync::Arc;
 

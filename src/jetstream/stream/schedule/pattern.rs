@@ -1,20 +1,21 @@
 //! The pattern of a schedule: the value of `Nats-Schedule`.
 
+use jiff::tz::{TimeZone, TimeZoneDatabase};
+
 use super::cron::Cron;
-use super::zone::Zone;
 use crate::nats::time::{parse_go_duration, parse_rfc3339};
 
 const SECOND: i128 = 1_000_000_000;
 
 /// The times at which scheduled messages are due.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Pattern {
     /// `@at <RFC 3339>`: once; in nanoseconds since 1970.
     At(i128),
     /// `@every <duration>`: repeatedly; in nanoseconds.
     Every(i128),
     /// A cron pattern in a time zone.
-    Cron(Cron, Zone),
+    Cron(Cron, TimeZone),
 }
 
 /// The reason why a pattern is invalid.
@@ -29,7 +30,7 @@ pub(super) enum Wrong {
 impl Pattern {
     /// Reads a pattern, with the time zone from its own header.
     pub(super) fn parse(text: &str, zone: Option<&str>) -> Result<Self, Wrong> {
-        let known = zone.map(|name| Zone::named(name).ok_or(Wrong::Zone)).transpose()?;
+        let known = zone.map(|name| time_zone(name).ok_or(Wrong::Zone)).transpose()?;
         if let Some(at) = text.strip_prefix("@at ") {
             let at = parse_rfc3339(at).filter(|_| zone.is_none());
             return at.map(Self::At).ok_or(Wrong::Pattern);
@@ -40,7 +41,7 @@ impl Pattern {
             return every.map(Self::Every).ok_or(Wrong::Pattern);
         }
         let cron = Cron::parse(text).ok_or(Wrong::Pattern)?;
-        Ok(Self::Cron(cron, known.unwrap_or(Zone::UTC)))
+        Ok(Self::Cron(cron, known.unwrap_or(TimeZone::UTC)))
     }
 
     /// Returns the next time it is due, if it was stored or due at `from`; all in nanoseconds since 1970.
@@ -48,7 +49,7 @@ impl Pattern {
         match self {
             Self::At(at) => Some(*at),
             Self::Every(every) => Some((from + SECOND / 2).div_euclid(SECOND) * SECOND + every),
-            Self::Cron(cron, zone) => cron.next(from, *zone),
+            Self::Cron(cron, zone) => cron.next(from, zone),
         }
     }
 
@@ -56,6 +57,17 @@ impl Pattern {
     pub(super) fn repeats(&self) -> bool {
         !matches!(self, Self::At(_))
     }
+}
+
+/// Looks up a zone in the embedded IANA database. The system's is never used, so that a world runs alike on
+/// every machine.
+fn time_zone(name: &str) -> Option<TimeZone> {
+    // Go's name for the zone of the machine; simulated servers run in UTC.
+    if name == "Local" {
+        return Some(TimeZone::UTC);
+    }
+    // jiff ignores the case of letters; for the real server, the name is that of a file.
+    TimeZoneDatabase::bundled().get(name).ok().filter(|zone| zone.iana_name() == Some(name))
 }
 
 #[cfg(test)]
@@ -70,6 +82,16 @@ mod tests {
         let at = Pattern::parse("@at 1970-01-01T00:00:07Z", None).unwrap();
         assert_eq!((at.next(0), at.repeats()), (Some(7 * SECOND), false));
         assert!(Pattern::parse("@daily", Some("Europe/Berlin")).is_ok());
+    }
+
+    #[test]
+    fn every_zone_is_known_by_its_exact_name() {
+        for name in TimeZoneDatabase::bundled().available() {
+            assert!(time_zone(name.as_str()).is_some(), "{name}");
+        }
+        for name in ["europe/berlin", "utc", "local", "Etc/Unknown", "+01:00"] {
+            assert_eq!(time_zone(name), None, "{name}");
+        }
     }
 
     #[test]
