@@ -1,6 +1,10 @@
 //! The blocks of `Name: value` with which the CLI shows one thing: names aligned to the right, sections with
 //! a title.
 
+use unicode_width::UnicodeWidthStr;
+
+use super::width::align_right;
+
 #[derive(Debug, Clone)]
 enum Row {
     Pair(String, String),
@@ -46,7 +50,7 @@ impl Columns {
     /// Returns the lines of the block.
     pub(crate) fn lines(&self) -> Vec<String> {
         let names = self.rows.iter().filter_map(|row| match row {
-            Row::Pair(name, _) => Some(name.chars().count()),
+            Row::Pair(name, _) => Some(name.width()),
             _ => None,
         });
         let longest = names.max().unwrap_or(0);
@@ -61,7 +65,7 @@ impl Columns {
             match row {
                 Row::Pair(name, value) => {
                     let colon = if name.is_empty() { ' ' } else { ':' };
-                    lines.push(format!("{:>1$}{colon} {value}", name, longest + 2));
+                    lines.push(format!("{}{colon} {value}", align_right(name, longest + 2)));
                 }
                 Row::Title(title) => {
                     if after_pair {
@@ -113,5 +117,13 @@ State:
 End:
 ";
         assert_eq!(block.lines().join("\n"), expected);
+    }
+
+    #[test]
+    fn wide_names_are_aligned() {
+        let mut block = Columns::new(String::new());
+        block.row("担当者", "a");
+        block.row("team", "b");
+        assert_eq!(block.lines(), ["  担当者: a", "    team: b"]);
     }
 }

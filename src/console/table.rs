@@ -3,6 +3,10 @@
 //! Columns of numbers are aligned to the right, all others to the left. The CLI formats most numbers as text
 //! first, so most columns are aligned to the left.
 
+use unicode_width::UnicodeWidthStr;
+
+use super::width::{align_left, align_right, centre, head};
+
 /// One cell.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Cell {
@@ -82,7 +86,7 @@ impl Table {
         let widths: Vec<usize> = (0..columns)
             .map(|i| {
                 let all = self.rows.iter().chain([&header, &self.footer]);
-                all.filter_map(|row| Some(width(&row.get(i)?.text()))).max().unwrap_or(0)
+                all.filter_map(|row| Some(row.get(i)?.text().width())).max().unwrap_or(0)
             })
             .collect();
         let rule = |left: &str, middle: &str, right: &str| {
@@ -93,12 +97,8 @@ impl Table {
             let mut line = String::from("│");
             for (i, &width) in widths.iter().enumerate() {
                 let text = cells.get(i).map(Cell::text).unwrap_or_default();
-                let aligned = if right[i] {
-                    format!(" {text:>width$} │")
-                } else {
-                    format!(" {text:width$} │")
-                };
-                line.push_str(&aligned);
+                let align = if right[i] { align_right } else { align_left };
+                line.push_str(&format!(" {} │", align(&text, width)));
             }
             line
         };
@@ -107,13 +107,13 @@ impl Table {
             lines.push(rule("╭", "┬", "╮"));
         } else {
             lines.push(rule("╭", "─", "╮"));
-            let inner = widths.iter().map(|w| w + 3).sum::<usize>().saturating_sub(3).max(1);
-            let title: Vec<char> = self.title.chars().collect();
-            for part in title.chunks(inner) {
-                let part: String = part.iter().collect();
-                let spare = inner - width(&part);
-                let (left, right) = (spare.div_ceil(2), spare / 2);
-                lines.push(format!("│ {}{part}{} │", " ".repeat(left), " ".repeat(right)));
+            // Three columns hold any character, so each line takes at least one.
+            let inner = widths.iter().map(|w| w + 3).sum::<usize>().saturating_sub(3).max(3);
+            let mut rest = self.title.as_str();
+            while !rest.is_empty() {
+                let part = head(rest, inner);
+                lines.push(format!("│ {} │", centre(part, inner)));
+                rest = &rest[part.len()..];
             }
             lines.push(rule("├", "┬", "┤"));
         }
@@ -127,10 +127,6 @@ impl Table {
         lines.push(rule("╰", "┴", "╯"));
         lines
     }
-}
-
-fn width(text: &str) -> usize {
-    text.chars().count()
 }
 
 #[cfg(test)]
@@ -154,6 +150,25 @@ mod tests {
 │ db.host │ 2026-11-22 18:16:40 │     0 │        4 │ db2   │
 ╰─────────┴─────────────────────┴───────┴──────────┴───────╯";
         assert_eq!(table.lines().join("\n"), expected);
+    }
+
+    #[test]
+    fn wide_characters_keep_the_borders_straight() {
+        let mut table = Table::new("注文のストリーム", &["Name", "Text"]);
+        table.row(vec!["A".into(), "注文の列".into()]);
+        table.row(vec!["e\u{301}".into(), "x".into()]);
+        let expected = [
+            "╭─────────────────╮",
+            "│  注文のストリー │",
+            "│        ム       │",
+            "├──────┬──────────┤",
+            "│ Name │ Text     │",
+            "├──────┼──────────┤",
+            "│ A    │ 注文の列 │",
+            "│ e\u{301}    │ x        │",
+            "╰──────┴──────────╯",
+        ];
+        assert_eq!(table.lines(), expected);
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! Lays out code: a line that is too long is broken within its longest brackets, an item a line.
 
+use unicode_width::UnicodeWidthStr;
+
 use super::Language;
 
 /// The width at which lines are broken beside a lesson, if possible.
@@ -131,7 +133,7 @@ fn push(line: &mut Line, letter: char) {
 /// Returns the width of the last line.
 fn column(text: &str) -> usize {
     let line = text.rsplit('\n').next().unwrap_or_default();
-    line.chars().count() + 3 * line.matches('\t').count()
+    line.width() + 3 * line.matches('\t').count()
 }
 
 /// Writes lines of one language, within a width if possible.
@@ -166,7 +168,7 @@ impl Layout {
     fn width(&self, line: &[Piece]) -> usize {
         let mut flat = String::new();
         self.flat(line, true, &mut flat);
-        flat.chars().count()
+        flat.width()
     }
 
     /// Writes a line, broken if it is too long, with this indentation before its further lines. `after` is the
@@ -230,7 +232,7 @@ impl Layout {
 pub(super) fn command(words: &[String], most: usize) -> String {
     let (mut text, mut width) = (String::new(), 0);
     for word in words {
-        let first = word.lines().next().unwrap_or_default().chars().count();
+        let first = word.lines().next().unwrap_or_default().width();
         if width > 0 && width + 1 + first > most {
             text.push_str(" \\\n   ");
             width = 3;
@@ -241,7 +243,7 @@ pub(super) fn command(words: &[String], most: usize) -> String {
         text.push_str(word);
         width = match word.lines().count() {
             0 | 1 => width + 1 + first,
-            _ => word.lines().last().unwrap_or_default().chars().count(),
+            _ => word.lines().last().unwrap_or_default().width(),
         };
     }
     text

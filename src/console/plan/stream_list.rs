@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use unicode_width::UnicodeWidthStr;
+
 use crate::nats::json::as_json;
 
 use crate::console::format::{comma, ibytes, pretty_json};
@@ -183,7 +185,7 @@ pub(crate) fn subjects(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.print_all(subjects.iter().map(|(subject, _)| (*subject).to_owned()));
         return Ok(());
     }
-    let longest = subjects.iter().map(|(subject, _)| subject.len()).max().unwrap_or(0);
+    let longest = subjects.iter().map(|(subject, _)| subject.width()).max().unwrap_or(0);
     let widest = subjects.iter().map(|&(_, n)| comma(n.into()).len()).max().unwrap_or(0);
     let columns = match longest + widest {
         0..20 => 3,

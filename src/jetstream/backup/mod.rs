@@ -7,7 +7,6 @@
 //! request that restores it brings the configuration. The older form, a tar of files, is not read here.
 
 mod archive;
-mod crc;
 pub mod s2;
 #[cfg(test)]
 mod tests;

@@ -4,7 +4,10 @@
 //! holds literals, and copies of earlier data: from a distance, or from the distance of the previous copy
 //! ("repeat", which snappy does not have). Any reader of snappy or s2 can read what is written here.
 
-use super::crc::masked;
+use crc::{CRC_32_ISCSI, Crc};
+
+/// CRC-32C (Castagnoli).
+static CRC_32C: Crc<u32> = Crc::<u32>::new(&CRC_32_ISCSI);
 
 /// The reason why bytes are not a valid s2 stream, in the words of the real server's library.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -43,7 +46,7 @@ pub fn pack(bytes: &[u8]) -> Vec<u8> {
         let length = (part.len() as u32 + 4).to_le_bytes();
         out.push(PLAIN);
         out.extend_from_slice(&length[..3]);
-        out.extend_from_slice(&masked(part).to_le_bytes());
+        out.extend_from_slice(&checksum(part).to_le_bytes());
         out.extend_from_slice(part);
     }
     out
@@ -80,7 +83,7 @@ pub fn unpack(stream: &[u8]) -> Result<Vec<u8>, S2Error> {
         if out.len() > MOST {
             return Err(S2Error::TooLarge);
         }
-        if masked(&out[before..]).to_le_bytes() != *sum {
+        if checksum(&out[before..]).to_le_bytes() != *sum {
             return Err(S2Error::Checksum);
         }
     }
@@ -152,4 +155,9 @@ fn number(rest: &mut &[u8], bytes: usize) -> Result<usize, S2Error> {
     let (digits, after) = rest.split_at_checked(bytes).ok_or(S2Error::Corrupt)?;
     *rest = after;
     Ok(digits.iter().rev().fold(0, |number, digit| number << 8 | usize::from(*digit)))
+}
+
+/// Returns the checksum that precedes the data of a chunk, masked as snappy's framing format prescribes.
+fn checksum(data: &[u8]) -> u32 {
+    CRC_32C.checksum(data).rotate_right(15).wrapping_add(0xa282_ead8)
 }

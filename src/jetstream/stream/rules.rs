@@ -171,7 +171,7 @@ impl Trial<'_> {
                 Some(last) => Total::of_payload(&last.payload).ok_or(ApiError::COUNTER_BROKEN)?,
             },
         };
-        Ok(Some(before.plus(&increment)))
+        Ok(Some(Total(before.0 + increment.0)))
     }
 
     /// Checks the size of the message, with `total` as its payload if it is a counter.

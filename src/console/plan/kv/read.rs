@@ -1,10 +1,13 @@
 //! `nats kv get`, `history`, `watch` and the keys of `nats kv ls`: commands that read keys.
 
+use unicode_width::UnicodeWidthStr;
+
 use crate::client::kv::{Entry, KvResult, Op, OpKind, Operation};
 use crate::client::{Call, Outcome};
 use crate::console::format::comma;
 use crate::console::plan::Invocation;
 use crate::console::table::{Cell, Table};
+use crate::console::width::{head, tail};
 use crate::nats::api::response::encoded;
 
 use super::super::subscribe::{end, shown};
@@ -33,8 +36,7 @@ pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         let length = comma(text.len() as i128);
         run.print(format!("Showing first {SHOWN} bytes of {length}, use --raw for full data"));
         run.print("");
-        let end = (0..=SHOWN).rev().find(|&end| text.is_char_boundary(end)).unwrap_or(0);
-        run.print(&text[..end]);
+        run.print(&text[..text.floor_char_boundary(SHOWN)]);
     } else {
         run.print(text);
     }
@@ -82,12 +84,10 @@ pub(super) fn table(run: &mut Run<'_>, line: &Invocation, entries: &[Entry]) {
 
 /// Shortens a long value to its beginning and end.
 pub(super) fn shortened(text: &str) -> String {
-    let letters: Vec<char> = text.chars().collect();
-    if letters.len() <= 40 {
+    if text.width() <= 40 {
         return text.to_owned();
     }
-    let part = |letters: &[char]| letters.iter().collect::<String>();
-    format!("{}...{}", part(&letters[..15]), part(&letters[letters.len() - 15..]))
+    format!("{}...{}", head(text, 15), tail(text, 15))
 }
 
 /// `nats kv watch`
