@@ -1,9 +1,11 @@
 //! The text of lessons as plain data: paragraphs and lists of styled words. It contains no HTML, and none can
 //! get in.
 //!
-//! It supports this Markdown: `**strong**`, `*emphasis*`, `` `code` ``, lists with `-`, and links. A link to
+//! It supports this part of CommonMark: `**strong**`, `*emphasis*`, `` `code` ``, lists with `-`, and links. A link to
 //! `stream:us-east/ORDERS` and the like stands for that thing of the world, which is highlighted when the
 //! pointer is over the words; so does code that is the name of a thing.
+
+use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 
 use super::error::{ParseResult, unknown};
 
@@ -29,6 +31,13 @@ pub struct StyledText {
     pub code: bool,
     /// The thing they stand for, or the page they link to.
     pub target: Option<Target>,
+}
+
+impl StyledText {
+    fn has_style_of(&self, other: &Self) -> bool {
+        (self.strong, self.emphasis, self.code, &self.target)
+            == (other.strong, other.emphasis, other.code, &other.target)
+    }
 }
 
 /// The target of a link.
@@ -68,16 +77,47 @@ impl EntityKind {
     ];
 }
 
-/// Parses the words of one paragraph or list item; `line` is for error messages.
-pub(super) fn words(text: &str, line: u32) -> ParseResult<Vec<StyledText>> {
+/// The error for Markdown that has no place in the model.
+pub(super) const UNSUPPORTED: &str = "a lesson can use paragraphs, flat lists with -, **strong**, *emphasis*, `code`, links and ``` blocks";
+
+/// Parses one line of inline Markdown, such as a question or a choice; `line` is for error messages.
+pub(super) fn parse_inline(text: &str, line: u32) -> ParseResult<Vec<StyledText>> {
+    // Only inline Markdown is read in a heading, so a text such as `1. place` or `> 3` begins no block.
+    let heading = format!("# {text} #");
+    read_inline(&mut Parser::new(&heading).skip(1), line)
+}
+
+/// Reads the text of a block that has just begun, up to and including its end.
+pub(super) fn read_inline<'a>(
+    events: &mut impl Iterator<Item = Event<'a>>,
+    line: u32,
+) -> ParseResult<Vec<StyledText>> {
     let mut all = Vec::new();
-    let mut rest = text;
-    while let Some((before, label, target, after)) = next_link(rest) {
-        push(&mut all, before, None);
-        push(&mut all, label, Some(read_target(target).map_err(|why| (line, why))?));
-        rest = after;
+    // The styles of the spans that are open, the innermost last.
+    let mut open: Vec<StyledText> = Vec::new();
+    for event in events {
+        let style = open.last().cloned().unwrap_or_default();
+        match event {
+            Event::Start(Tag::Strong) => open.push(StyledText { strong: true, ..style }),
+            Event::Start(Tag::Emphasis) => open.push(StyledText { emphasis: true, ..style }),
+            Event::Start(Tag::Link { dest_url, .. }) => {
+                let target = read_target(&dest_url).map_err(|why| (line, why))?;
+                open.push(StyledText { target: Some(target), ..style });
+            }
+            Event::End(TagEnd::Strong | TagEnd::Emphasis | TagEnd::Link) => drop(open.pop()),
+            // A list item holds a paragraph if there are blank lines between the items.
+            Event::Start(Tag::Paragraph) if all.is_empty() => open.push(style),
+            Event::End(TagEnd::Paragraph) if !open.is_empty() => drop(open.pop()),
+            Event::End(_) => break,
+            Event::Code(code) => append(&mut all, &code, StyledText { code: true, ..style }),
+            // HTML is shown as it is written.
+            Event::Text(text) | Event::Html(text) | Event::InlineHtml(text) => {
+                append(&mut all, &text.replace('\n', " "), style);
+            }
+            Event::SoftBreak | Event::HardBreak => append(&mut all, " ", style),
+            _ => return Err((line, UNSUPPORTED.to_owned())),
+        }
     }
-    push(&mut all, rest, None);
     Ok(all)
 }
 
@@ -86,41 +126,13 @@ pub fn plain(words: &[StyledText]) -> String {
     words.iter().map(|words| words.text.as_str()).collect()
 }
 
-fn push(all: &mut Vec<StyledText>, markdown: &str, target: Option<Target>) {
-    for compound in minimad::parse_inline(markdown).compounds {
-        if compound.src.is_empty() {
-            continue;
-        }
-        all.push(StyledText {
-            text: compound.src.to_owned(),
-            strong: compound.bold,
-            emphasis: compound.italic,
-            code: compound.code,
-            target: target.clone(),
-        });
+/// Adds text in a style, to the last piece if that has the same.
+fn append(all: &mut Vec<StyledText>, text: &str, style: StyledText) {
+    match all.last_mut() {
+        _ if text.is_empty() => {}
+        Some(last) if last.has_style_of(&style) => last.text.push_str(text),
+        _ => all.push(StyledText { text: text.to_owned(), ..style }),
     }
-}
-
-/// Returns the first `[label](target)` outside code: the text before it, its two parts, and the text after
-/// it.
-fn next_link(text: &str) -> Option<(&str, &str, &str, &str)> {
-    let mut in_code = false;
-    for (at, letter) in text.char_indices() {
-        match letter {
-            '`' => in_code = !in_code,
-            '[' if !in_code => {
-                let inside = &text[at + 1..];
-                let Some(middle) = inside.find("](") else { continue };
-                let (label, behind) = (&inside[..middle], &inside[middle + 2..]);
-                let Some(end) = behind.find(')') else { continue };
-                if !label.contains('[') {
-                    return Some((&text[..at], label, &behind[..end], &behind[end + 1..]));
-                }
-            }
-            _ => {}
-        }
-    }
-    None
 }
 
 fn read_target(target: &str) -> Result<Target, String> {
@@ -148,7 +160,7 @@ mod tests {
     use super::*;
 
     fn styles(text: &str) -> Vec<(String, bool, bool, bool)> {
-        let words = words(text, 1).unwrap_or_default();
+        let words = parse_inline(text, 1).unwrap_or_default();
         words.into_iter().map(|w| (w.text, w.strong, w.emphasis, w.code)).collect()
     }
 
@@ -169,9 +181,14 @@ mod tests {
     }
 
     #[test]
+    fn a_text_may_end_in_a_style() {
+        assert_eq!(styles("`x`"), [("x".to_owned(), false, false, true)]);
+    }
+
+    #[test]
     fn markup_of_html_is_only_text() {
         let text = "<b>bold</b> & <script>alert(1)</script>";
-        assert_eq!(plain(&words(text, 1).unwrap_or_default()), text);
+        assert_eq!(plain(&parse_inline(text, 1).unwrap_or_default()), text);
         assert!(
             styles(text).iter().all(|(_, strong, emphasis, code)| !strong && !emphasis && !code)
         );
@@ -179,7 +196,7 @@ mod tests {
 
     #[test]
     fn links_stand_for_things() {
-        let found = words("Watch [the queue](stream:us-east/TASKS), not `[x](y)`.", 7);
+        let found = parse_inline("Watch [the queue](stream:us-east/TASKS), not `[x](y)`.", 7);
         let found = found.unwrap_or_default();
         assert_eq!(found[1].text, "the queue");
         assert_eq!(
@@ -188,13 +205,41 @@ mod tests {
         );
         assert_eq!(found[3].text, "[x](y)");
         assert!(found[3].code && found[3].target.is_none());
-        let page = words("See [the docs](https://docs.nats.io/x).", 1).unwrap_or_default();
+        let page = parse_inline("See [the docs](https://docs.nats.io/x).", 1).unwrap_or_default();
         assert_eq!(page[1].target, Some(Target::Page("https://docs.nats.io/x".to_owned())));
     }
 
     #[test]
+    fn a_url_may_contain_parentheses() {
+        let url = "https://en.wikipedia.org/wiki/Raft_(algorithm)";
+        let found = parse_inline(&format!("(see [Raft]({url}))"), 1).unwrap();
+        assert_eq!(found[1].target, Some(Target::Page(url.to_owned())));
+        assert_eq!(plain(&found), "(see Raft)");
+    }
+
+    #[test]
+    fn no_kind_of_link_runs_a_script_or_loads_an_image() {
+        for text in [
+            "[a](javascript:alert(1))",
+            "[a](java&#115;cript:x)",
+            "<javascript:alert(1)>",
+            "[a](data:text/html,x)",
+            "![a](https://example.com/a.png)",
+        ] {
+            assert!(parse_inline(text, 1).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_line_of_inline_text_begins_no_block() {
+        for text in ["1. place", "> 3", "- 1", "# 2 #", "---", ""] {
+            assert_eq!(plain(&parse_inline(text, 1).unwrap()), text);
+        }
+    }
+
+    #[test]
     fn a_wrong_link_says_what_would_be_right() {
-        let wrong = |text: &str| words(text, 9).unwrap_err();
+        let wrong = |text: &str| parse_inline(text, 9).unwrap_err();
         assert_eq!(wrong("[a](streams:x/y)").0, 9);
         assert!(wrong("[a](streams:x/y)").1.contains("there are cluster, server, app, stream"));
         assert!(wrong("[a](stream:x)").1.contains("write stream:CLUSTER/NAME"));

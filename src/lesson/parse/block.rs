@@ -139,7 +139,7 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
                 Some(quoted) => quoted,
                 None => text.split_once(": ").unwrap_or((text, text)),
             };
-            let label = prose::words(label.trim(), line)?;
+            let label = prose::parse_inline(label.trim(), line)?;
             choices.push((value.trim(), label));
         } else if let Some(query) = value(text, "answer") {
             let condition = Condition::parse(query, line).map_err(|why| (line, why))?;
@@ -169,7 +169,7 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
         return Err((number, "two choices have the same value".to_owned()));
     }
     Ok(Part::Ask(Prediction {
-        question: prose::words(&question, number)?,
+        question: prose::parse_inline(&question, number)?,
         expected,
         answer,
         choices,
@@ -185,7 +185,7 @@ fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
         if let Some(condition) = value(text, "when") {
             when.push(Condition::parse(condition, line).map_err(|why| (line, why))?);
         } else if let Some(words) = value(text, "hint") {
-            hint = Some(prose::words(words, line)?);
+            hint = Some(prose::parse_inline(words, line)?);
         } else if let Some(text) = value(text, "do") {
             actions.push(action::any(line, text)?);
         } else if when.is_empty() && hint.is_none() && actions.is_empty() {
@@ -205,5 +205,5 @@ fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     if actions.is_empty() {
         return Err(missing("do: run …, which does it for the learner"));
     }
-    Ok(Part::Goal(Goal { task: prose::words(&task, number)?, when, hint, actions, within }))
+    Ok(Part::Goal(Goal { task: prose::parse_inline(&task, number)?, when, hint, actions, within }))
 }

@@ -2,7 +2,8 @@
 
 use super::*;
 use crate::console::{self, Change, Parsed};
-use crate::lesson::model::ActionKind;
+use crate::lesson::model::{ActionKind, Part};
+use crate::lesson::prose::{self, Block};
 use crate::world::Input;
 
 const GOOD: &str = r#"---
@@ -211,6 +212,9 @@ fn what_is_wrong_is_told_with_file_and_line_and_what_would_be_right() {
         ("stream add ORDERS", "stream ad ORDERS", 16, "expected command"),
         ("## First", "# First", 19, "begins with ##"),
         ("## First\n", "\n", 21, "before the first step"),
+        ("Some **", "> Some **", 21, "a lesson can use paragraphs"),
+        ("Some **", "1. Some **", 21, "a lesson can use paragraphs"),
+        ("Some **", "- a\n- b\n  - Some **", 22, "flat lists"),
         ("[x] 2", "[ ] 2", 28, "no choice marked"),
         ("- [ ] 1", "- 1", 30, "a choice is written"),
         ("answer: stream us-east/ORDERS messages\n", "", 28, "no answer"),
