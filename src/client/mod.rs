@@ -33,8 +33,7 @@ mod unanswered;
 mod upload;
 mod wire;
 
-use std::collections::BTreeMap;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use crate::kernel::{ConnId, Digest, EventId, Fold, Host, ProcId, Span, Time};

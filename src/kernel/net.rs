@@ -5,8 +5,7 @@
 //! closes. So a lost packet does not lose a frame; it costs a retransmission, and everything behind it
 //! waits. A blocked link holds frames back until it heals.
 
-use std::collections::BTreeMap;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use super::{ConnId, Digest, EventId, Fold, Port, ProcId, ProcessTypes, Ratio, Rng, Span, Time};
 

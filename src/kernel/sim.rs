@@ -1,7 +1,6 @@
 //! The simulation: all processes, the network between them, and the event loop.
 
-use std::collections::BTreeSet;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use super::core::{Core, Due, Exit};

@@ -1,5 +1,7 @@
 //! Warnings for authors: common mistakes in lessons that can be played, but not by everybody.
 
+use unicode_width::UnicodeWidthStr;
+
 use crate::samples::{self, Language};
 
 use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
@@ -57,18 +59,18 @@ pub fn shown(play: &Playthrough) -> Vec<Advice> {
         let texts: Vec<String> = texts.collect();
         // One warning about the widest line is enough.
         let lines = texts.iter().flat_map(|text| text.lines());
-        let widest = lines.filter(|text| is_wide(text)).max_by_key(|text| text.chars().count());
+        let widest = lines.filter(|text| is_wide(text)).max_by_key(|text| text.width());
         found.extend(widest.map(|text| (item.line, too_wide(text))));
     }
     found
 }
 
 fn is_wide(text: &str) -> bool {
-    text.chars().count() > WIDTH
+    text.width() > WIDTH
 }
 
 fn too_wide(text: &str) -> String {
-    let width = text.chars().count();
+    let width = text.width();
     format!("{width} characters do not fit in a panel of {WIDTH}; use shorter names: {text}")
 }
 
@@ -183,7 +185,7 @@ impl SeenText {
 
     fn read(&mut self, text: &str) {
         self.text.push('\n');
-        self.text.push_str(&text.to_ascii_lowercase());
+        self.text.push_str(&text.to_lowercase());
     }
 
     fn part(&mut self, part: &Part) {
@@ -195,9 +197,8 @@ impl SeenText {
 
     /// Returns whether it contains this name as a separate word.
     fn has(&self, name: &str) -> bool {
-        let name = name.to_ascii_lowercase();
-        let ends =
-            |letter: Option<char>| letter.is_none_or(|letter| !letter.is_ascii_alphanumeric());
+        let name = name.to_lowercase();
+        let ends = |letter: Option<char>| letter.is_none_or(|letter| !letter.is_alphanumeric());
         self.text.match_indices(&name).any(|(at, _)| {
             ends(self.text[..at].chars().next_back())
                 && ends(self.text[at + name.len()..].chars().next())

@@ -93,8 +93,8 @@ fn reads_the_same(item: &Item, author: &World, other: &World) -> bool {
 
 /// Returns the words of a text that could be a value: numbers, and words with a digit.
 fn named(text: &str) -> impl Iterator<Item = String> {
-    let words = text.split(|c: char| !c.is_ascii_alphanumeric() && !matches!(c, '-' | '_' | '.'));
-    let plain = words.map(|word| word.trim_matches('.').to_ascii_lowercase());
+    let words = text.split(|c: char| !c.is_alphanumeric() && !matches!(c, '-' | '_' | '.'));
+    let plain = words.map(|word| word.trim_matches('.').to_lowercase());
     plain.filter_map(|word| {
         let number = NUMBERS.iter().find(|(name, _)| *name == word);
         match number {

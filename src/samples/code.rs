@@ -53,7 +53,7 @@ impl Code {
 
     /// Returns its title: "Put a value".
     pub fn title(&self) -> &'static str {
-        self.call.title()
+        self.call.title
     }
 
     /// Returns the call in a language, in lines that fit beside a lesson.
@@ -75,8 +75,8 @@ impl Code {
             Language::Cli => (self.command(WIDTH), String::new()),
             _ => self.body(language, WIDTH),
         };
-        if !self.call.says().is_empty() && language != Language::Cli {
-            let print = language.print(self.call.says());
+        if !self.call.says.is_empty() && language != Language::Cli {
+            let print = language.print(self.call.says);
             body.1.push_str(&print);
             body.0.push_str(&format!("{print}\n"));
         }
@@ -167,7 +167,7 @@ impl Code {
 
     /// Returns a template with the optional parts that have a value.
     fn chosen(&self, template: &str) -> String {
-        chosen(template, &mut |name| self.value(name).is_some())
+        chosen(template, |name| self.value(name).is_some())
     }
 
     fn value(&self, name: &str) -> Option<&Value> {
@@ -194,7 +194,7 @@ impl Code {
             options.add_missing(language, &mut names);
         }
         let own = self.call.cells.of(language);
-        chosen(self.call.cells.of(Language::Cli), &mut |name| {
+        chosen(self.call.cells.of(Language::Cli), |name| {
             if self.value(name).is_some() && !own.contains(&["~", name, ":"].concat()) {
                 names.push(name);
             }

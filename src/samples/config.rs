@@ -8,13 +8,11 @@ use serde_json::Value as Json;
 
 use crate::nats::json;
 
-use super::Language;
-use super::calls::Cells;
 use super::layout::folded;
 use super::options::{
     BUCKET, CONSUMER, EXTERNAL, SOURCE, STORE, STREAM, TRANSFORM, Table, UNNAMED, WORDS,
 };
-use super::value::{Field, SPANS, TEXTS, Value, shell};
+use super::value::{ConfigOption, Field, SPANS, TEXTS, Value, shell};
 
 /// The default time for which a stream remembers message IDs, in nanoseconds.
 const DUPLICATES: i64 = 120_000_000_000;
@@ -31,10 +29,10 @@ pub(super) fn of_command(command: &str) -> &'static Table {
 
 /// Returns an option with its name and value in Python; none if the CLI does not have it.
 pub(super) fn named(table: &Table, name: &str, json: &Json) -> Option<Field> {
-    let names = table.rows.iter().find(|names| names.at(0) == name)?;
-    let cli = names.of(Language::Cli);
+    let option = table.rows.iter().find(|option| option.names.python == name)?;
+    let cli = option.names.cli;
     let json = if cli.starts_with('~') { &nanos(json) } else { json };
-    (cli != "!").then(|| Field { names, value: value(names, json) })
+    (cli != "!").then(|| Field { option, value: value(option, json) })
 }
 
 /// Returns seconds as nanoseconds.
@@ -63,27 +61,25 @@ fn is_empty(value: &Json) -> bool {
 }
 
 /// Returns whether an option differs from its default.
-fn is_chosen(names: &Cells, config: &Json) -> bool {
-    let value = at(config, names.key());
-    match names.key() {
+fn is_chosen(option: &ConfigOption, config: &Json) -> bool {
+    let value = at(config, option.key);
+    match option.key {
         // The backoff replaces the ack wait.
         "ack_wait" => !is_empty(value) && is_empty(at(config, "backoff")),
         "duplicate_window" => {
             let age = at(config, "max_age").as_i64().filter(|age| *age > 0);
             !is_empty(value) && value.as_i64() != Some(age.unwrap_or(DUPLICATES).min(DUPLICATES))
         }
-        _ => match names.at(6) {
-            "*" => !value.is_null(),
-            default => !is_empty(value) && json::text(value).trim_matches('"') != default,
-        },
+        _ if option.is_always_shown => !value.is_null(),
+        _ => !is_empty(value) && json::text(value).trim_matches('"') != option.default,
     }
 }
 
 /// Returns the value of an option; its default if the configuration does not name it.
-fn given(names: &Cells, config: &Json) -> Json {
-    let value = at(config, names.key());
-    match names.at(6) {
-        default if value.is_null() && !["", "*"].contains(&default) => {
+fn given(option: &ConfigOption, config: &Json) -> Json {
+    let value = at(config, option.key);
+    match option.default {
+        default if value.is_null() && !default.is_empty() => {
             default.parse::<i64>().map_or_else(|_| Json::from(default), Json::from)
         }
         _ => value.clone(),
@@ -97,9 +93,9 @@ fn is_changed(old: &Json, now: &Json) -> bool {
 /// Returns the options of a configuration that differ from the defaults, or from what they were.
 pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Field> {
     let mut fields = Vec::new();
-    for names in table.rows {
-        let is_shown = is_chosen(names, now) || was.is_some() && names.key() != "ack_wait";
-        let (old, mut new) = (was.map(|was| given(names, was)), given(names, now));
+    for option in table.rows {
+        let is_shown = is_chosen(option, now) || was.is_some() && option.key != "ack_wait";
+        let (old, mut new) = (was.map(|was| given(option, was)), given(option, now));
         if is_shown && old.as_ref().is_none_or(|old| is_changed(old, &new)) {
             // An option that is removed gets an empty value.
             if new.is_null() {
@@ -111,11 +107,11 @@ pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Fiel
                     _ => Json::Null,
                 };
             }
-            fields.push(Field { names, value: value(names, &new) });
+            fields.push(Field { option, value: value(option, &new) });
         }
     }
     let is_known = |key: &str| {
-        table.rows.iter().any(|names| names.key() == key)
+        table.rows.iter().any(|option| option.key == key)
             || table.silent.split(' ').any(|name| name == key)
     };
     for (key, value) in now.as_object().into_iter().flatten() {
@@ -123,15 +119,15 @@ pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Fiel
             is_empty(value) || matches!(value.as_str(), Some("none" | "instant" | "default"));
         let is_new = was.is_none_or(|was| is_changed(at(was, key), value));
         if !is_known(key) && !is_default && is_new {
-            fields.push(Field { names: &UNNAMED, value: Value::Text(key.clone()) });
+            fields.push(Field { option: &UNNAMED, value: Value::Text(key.clone()) });
         }
     }
     fields
 }
 
 /// Returns the value of an option.
-pub(super) fn value(names: &Cells, json: &Json) -> Value {
-    let part = match names.key() {
+pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
+    let part = match option.key {
         "mirror" | "sources" => &SOURCE,
         "external" => &EXTERNAL,
         _ => &TRANSFORM,
@@ -141,27 +137,27 @@ pub(super) fn value(names: &Cells, json: &Json) -> Value {
         Json::Bool(is_on) => Value::Flag(*is_on),
         Json::Number(number) => {
             let number = number.as_i64().unwrap_or(i64::MAX);
-            match names.of(Language::Cli).starts_with('~') {
+            match option.names.cli.starts_with('~') {
                 true => Value::Span(number.max(0)),
                 // Zero means no limit, too.
                 false => Value::Number(if number > 0 { number } else { -1 }),
             }
         }
         Json::String(text) => {
-            let is_word = |word: &&Cells| word.at(0) == text && word.at(5) == names.key();
-            WORDS.iter().find(is_word).map_or_else(|| Value::Text(text.clone()), Value::Word)
+            let word = WORDS.iter().find(|(key, word)| *key == option.key && word.python == text);
+            word.map_or_else(|| Value::Text(text.clone()), |(_, word)| Value::Word(word))
         }
         Json::Array(items) => {
-            let begins = match names.key() {
+            let begins = match option.key {
                 "sources" | "subject_transforms" => part.0,
                 "backoff" => &SPANS,
                 _ => &TEXTS,
             };
-            Value::List(begins, items.iter().map(|item| value(names, item)).collect())
+            Value::List(begins, items.iter().map(|item| value(option, item)).collect())
         }
         Json::Object(_) => {
             // The CLI takes a source as JSON, but the source of a bucket by its name.
-            let text = match (names.at(0), at(json, "name").as_str()) {
+            let text = match (option.names.python, at(json, "name").as_str()) {
                 ("!", Some(name)) => {
                     let mut text = shell(name.trim_start_matches("KV_"));
                     let api = at(at(json, "external"), "api").as_str().unwrap_or_default();

@@ -38,5 +38,5 @@ pub use snippet::{KeyCall, ObjectCall, Snippet, WorkAnswer};
 
 /// Returns the titles of all calls.
 pub fn titles() -> impl Iterator<Item = &'static str> {
-    calls::ALL.iter().flat_map(|calls| calls.iter().map(|call| call.title()))
+    calls::ALL.iter().flat_map(|calls| calls.iter().map(|call| call.title))
 }

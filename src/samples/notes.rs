@@ -10,162 +10,166 @@ const CLIENT: &str = "nats-py 2.16";
 #[derive(Debug, PartialEq, Eq)]
 pub struct Note {
     pub(super) call: &'static Call,
-    /// The form that fails, the right one and the reason, with a NUL between them.
-    texts: &'static str,
+    /// The form that fails.
+    pub wrong: &'static str,
+    /// The form that works.
+    pub right: &'static str,
+    /// The reason, to follow "because".
+    pub reason: &'static str,
 }
 
 impl Note {
     /// Returns the title of the call.
     pub fn title(&self) -> &'static str {
-        self.call.title()
+        self.call.title
     }
 
     /// Returns the client with its version.
     pub const fn client(&self) -> &'static str {
         CLIENT
     }
-
-    /// Returns the form that fails, the right one, and the reason, after "because".
-    pub fn texts(&self) -> [&'static str; 3] {
-        let mut texts = self.texts.split('\0');
-        [(); 3].map(|()| texts.next().unwrap_or_default())
-    }
 }
 
-macro_rules! note {
-    ($call:expr, $seen:literal, $right:literal, $why:literal $(,)?) => {
-        Note { call: $call, texts: concat!($seen, "\0", $right, "\0", $why) }
-    };
+const fn note(
+    call: &'static Call,
+    wrong: &'static str,
+    right: &'static str,
+    reason: &'static str,
+) -> Note {
+    Note { call, wrong, right, reason }
 }
 
-const DOMAIN: &str = concat!(
-    "StreamSource(name=\"ORDERS\", domain=\"us-east\")\0",
-    "StreamSource(name=\"ORDERS\", external=ExternalStream(api=\"$JS.us-east.API\"))\0",
-    "nats-py has no argument for the domain",
-);
+const fn source_domain(call: &'static Call) -> Note {
+    note(
+        call,
+        "StreamSource(name=\"ORDERS\", domain=\"us-east\")",
+        "StreamSource(name=\"ORDERS\", external=ExternalStream(api=\"$JS.us-east.API\"))",
+        "nats-py has no argument for the domain",
+    )
+}
 
 /// All notes.
 pub static NOTES: [Note; 22] = [
-    note!(
+    note(
         &bucket::CREATE_BUCKET,
         "await js.create_key_value(\"config\")",
         "await js.create_key_value(bucket=\"config\", direct=True)",
         "the first argument without a name is a KeyValueConfig; with direct, all replicas answer reads",
     ),
-    note!(
+    note(
         &bucket::PUT,
         "await kv.put(\"db.host\", \"localhost\")",
         "await kv.put(\"db.host\", b\"localhost\")",
         "a value is bytes",
     ),
-    note!(
+    note(
         &bucket::PUT,
         "await kv.put(\"db.host\", b\"db-2\")  # from another region",
         "await js.publish(\"$JS.us-east.API.$KV.config.db.host\", b\"db-2\")",
         "nats-py writes only to buckets of the domain that it is connected to",
     ),
-    note!(
+    note(
         &bucket::GET,
         "if await kv.get(\"db.user\") is None: pass",
         "try: await kv.get(\"db.user\")\nexcept KeyNotFoundError: pass",
         "a missing key raises an error",
     ),
-    note!(
+    note(
         &bucket::GET,
         "(await kv.get(\"db.host\")).created",
         "(await kv.history(\"db.host\"))[-1].created",
         "only watch and history fill in the time and the operation",
     ),
-    note!(
+    note(
         &bucket::UPDATE,
         "(await kv.update(\"db.host\", b\"db-2\", last=1)).revision",
         "await kv.update(\"db.host\", b\"db-2\", last=1)",
         "update returns the new revision, a number",
     ),
-    note!(
+    note(
         &bucket::UPDATE,
         "await kv.update(\"db.port\", b\"5433\", last=1)  # its first value",
         "await kv.update(\"db.port\", b\"5433\", last=entry.revision)",
         "revisions count all writes in the bucket, not those of one key",
     ),
-    note!(
+    note(
         &bucket::DELETE,
         "await kv.delete(\"db.host\")  # with its old values",
         "await kv.purge(\"db.host\")",
         "delete keeps the history and adds a marker",
     ),
-    note!(
+    note(
         &bucket::HISTORY,
         "async for entry in kv.history(\"db.host\"): pass",
         "for entry in await kv.history(\"db.host\"): pass",
         "history returns a list",
     ),
-    note!(
+    note(
         &bucket::WATCH,
         "async for entry in kv.watchall(): break",
         "async for entry in await kv.watchall(): break",
         "watchall must be awaited",
     ),
-    note!(
+    note(
         &bucket::WATCH,
         "async for entry in watcher: print(entry.key)",
         "async for entry in watcher:\n    if entry is None: break\n    print(entry.key)",
         "a None follows the current values, and the loop never ends by itself",
     ),
-    note!(
+    note(
         &bucket::WATCH,
         "entry.operation == \"PUT\"",
         "entry.operation is None",
         "only deletions have an operation, DEL or PURGE",
     ),
-    note!(
+    note(
         &bucket::KEYS,
         "await kv.keys(filters=[\"db.*\"])",
         "await kv.keys(filters=[\"db.\"])",
         "a filter is a part of the key, without wildcards",
     ),
-    note!(
+    note(
         &object::CREATE_STORE,
         "js.create_object_store(\"assets\").put",
         "(await js.create_object_store(\"assets\")).put",
         "create_object_store must be awaited",
     ),
-    note!(
+    note(
         &object::PUT,
         "await obj.put(\"logo.png\", \"logo.png\")",
         "await obj.put(\"logo.png\", open(\"logo.png\", \"rb\"))",
         "a text is stored as the content; it is not the path of a file",
     ),
-    note!(
+    note(
         &object::PUT,
         "await obj.put(\"logo.png\", file, meta=ObjectMeta(headers={\"Type\": \"png\"}))",
         "await obj.put(\"logo.png\", file, meta=ObjectMeta(headers={\"Type\": [\"png\"]}))",
         "other clients can read only lists of values",
     ),
-    note!(
+    note(
         &object::GET,
         "obj.get(\"logo.png\").data",
         "(await obj.get(\"logo.png\")).data",
         "get must be awaited",
     ),
-    note!(
+    note(
         &object::INFO,
         "await obj.info(\"logo.png\")",
         "await obj.get_info(\"logo.png\")",
         "the method has another name",
     ),
-    note!(
+    note(
         &object::LIST,
         "async for info in obj.list(): pass",
         "for info in await obj.list(): pass",
         "list returns a list, with deleted objects in it",
     ),
-    note!(
+    note(
         &consumer::WORK,
         "await js.subscribe(\"tasks.>\", queue=\"workers\", durable=\"task-processor\")",
         "await js.subscribe(\"tasks.>\", queue=\"workers\", durable=\"workers\")",
         "queue and durable must have the same name",
     ),
-    Note { call: &stream::CREATE, texts: DOMAIN },
-    Note { call: &stream::UPDATE_SOURCES, texts: DOMAIN },
+    source_domain(&stream::CREATE),
+    source_domain(&stream::UPDATE_SOURCES),
 ];

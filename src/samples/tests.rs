@@ -56,9 +56,9 @@ fn every_call_is_there_in_every_language() {
     let mut titles: Vec<&str> = Vec::new();
     for call in ALL.iter().flat_map(|calls| calls.iter()) {
         let is_full = |cells: &Cells| Language::ALL.iter().all(|one| !cells.of(*one).is_empty());
-        assert!(is_full(&call.cells), "{}", call.title());
-        assert!(!titles.contains(&call.title()), "{} is there twice", call.title());
-        titles.push(call.title());
+        assert!(is_full(&call.cells), "{}", call.title);
+        assert!(!titles.contains(&call.title), "{} is there twice", call.title);
+        titles.push(call.title);
     }
 }
 

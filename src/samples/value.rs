@@ -3,8 +3,8 @@
 use crate::nats::time::go_duration;
 
 use super::Language;
+use super::calls::Cells;
 use super::calls::core::HEADER;
-use super::calls::{Cells, cells};
 use super::layout::{Line, Piece, group, parse};
 
 /// A value. Its cells are constants, or the beginnings of an object or a list. A Rust structure with defaults
@@ -36,17 +36,48 @@ pub(super) enum Value {
 }
 
 /// An option of a configuration.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Field {
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct ConfigOption {
     /// Its names, empty in a language that does not need it, `!` in one that lacks it. Rust's begins with `?`
     /// if it is an `Option`, with `#` if it is the start of a consumer, JavaScript's with `@` if it is a
     /// duration in milliseconds instead of nanoseconds, the CLI's with `~` if it is any duration.
-    pub(super) names: &'static Cells,
+    pub(super) names: Cells,
+    /// Its name in JSON.
+    pub(super) key: &'static str,
+    /// Its default, as text; empty for the zero value.
+    pub(super) default: &'static str,
+    /// True if it is shown whatever its value.
+    pub(super) is_always_shown: bool,
+}
+
+/// Creates an option from its names in the order of [`Language::ALL`]. Its name in JSON is Python's.
+pub(super) const fn option(names: [&'static str; 5]) -> ConfigOption {
+    ConfigOption { names: Cells::new(names), key: names[0], default: "", is_always_shown: false }
+}
+
+impl ConfigOption {
+    pub(super) const fn json(self, key: &'static str) -> Self {
+        Self { key, ..self }
+    }
+
+    pub(super) const fn default(self, default: &'static str) -> Self {
+        Self { default, ..self }
+    }
+
+    pub(super) const fn always_shown(self) -> Self {
+        Self { is_always_shown: true, ..self }
+    }
+}
+
+/// An option of a configuration.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Field {
+    pub(super) option: &'static ConfigOption,
     pub(super) value: Value,
 }
 
-pub(super) static TEXTS: Cells = cells!["[", "[]string{", "[", "vec![", ""];
-pub(super) static SPANS: Cells = cells!["[", "[]time.Duration{", "[", "vec![", ""];
+pub(super) static TEXTS: Cells = Cells::new(["[", "[]string{", "[", "vec![", ""]);
+pub(super) static SPANS: Cells = Cells::new(["[", "[]time.Duration{", "[", "vec![", ""]);
 
 fn text(text: &str) -> Line {
     vec![Piece::Text(text.to_owned())]
@@ -149,10 +180,10 @@ impl Value {
         match self {
             Self::Object(..) if language == Language::Cli => {}
             Self::Fields(fields) | Self::Object(_, fields, _) => {
-                for Field { names, value } in fields {
+                for Field { option, value } in fields {
                     match value {
-                        Self::Text(name) if names.key() == "!" => out.push(name),
-                        _ if names.of(language) == "!" => out.push(names.key()),
+                        Self::Text(name) if option.key == "!" => out.push(name),
+                        _ if option.names.of(language) == "!" => out.push(option.key),
                         Self::List(begins, waits)
                             if **begins == SPANS
                                 && language == Language::Cli
@@ -205,7 +236,7 @@ impl Field {
     fn name(&self, language: Language) -> &'static str {
         match &self.value {
             Value::Word(names) if names.of(language).is_empty() => "",
-            _ => self.names.of(language).trim_start_matches(['?', '@', '~', '#', '!']),
+            _ => self.option.names.of(language).trim_start_matches(['?', '@', '~', '#', '!']),
         }
     }
 
@@ -223,7 +254,7 @@ impl Field {
     }
 
     fn value(&self, language: Language) -> Line {
-        let mark = self.names.of(language).chars().next();
+        let mark = self.option.names.of(language).chars().next();
         match (&self.value, mark) {
             (Value::Span(nanos), Some('@')) => text(&(nanos / 1_000_000).to_string()),
             (Value::Nothing, _) => self.value.line(language, true),

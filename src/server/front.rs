@@ -3,8 +3,7 @@
 //!
 //! All others stay silent, so a request for which no server is responsible is never answered.
 
-use std::collections::BTreeMap;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use bytes::Bytes;

@@ -89,11 +89,10 @@ fn listing(player: PlayerHandle, code: Code, width: usize) -> impl IntoView {
 }
 
 fn note(note: &Note) -> impl IntoView + use<> {
-    let [seen, right, why] = note.texts();
     view! {
         <p>
-            "You may have seen " <code>{seen}</code> ". With " {note.client()} " it is " <code>{right}</code>
-            ", because " {why} "."
+            "You may have seen " <code>{note.wrong}</code> ". With " {note.client()} " it is " <code>{note.right}</code>
+            ", because " {note.reason} "."
         </p>
     }
 }

@@ -103,10 +103,9 @@ impl Programs {
     }
 
     fn write(&self, folder: &Path) -> std::io::Result<()> {
-        let notes = NOTES.iter().map(|note| {
-            let [seen, right, _] = note.texts();
-            json!({ "title": note.title(), "seen": seen, "right": right })
-        });
+        let notes = NOTES
+            .iter()
+            .map(|note| json!({ "title": note.title(), "seen": note.wrong, "right": note.right }));
         let all = json!({ "snippets": self.shown, "notes": notes.collect::<Vec<_>>() });
         // Programs of an earlier run would be compiled, too.
         for old in ["go", "node"].map(|name| folder.join(name)) {

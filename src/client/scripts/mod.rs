@@ -75,7 +75,7 @@ pub(super) struct Script<'a> {
 
 impl<'a> Script<'a> {
     /// Returns the outcome of the next step. The call is only built if the step is still to be taken.
-    pub(super) fn ask_with(&mut self, call: &mut dyn FnMut() -> Call) -> StepResult<&'a Outcome> {
+    pub(super) fn ask_with(&mut self, call: impl FnOnce() -> Call) -> StepResult<&'a Outcome> {
         let Some(answer) = self.answers.get(self.used) else {
             return Err(Stop::Ask(Box::new(call())));
         };
@@ -85,8 +85,7 @@ impl<'a> Script<'a> {
 
     /// Returns the outcome of the next step.
     pub(super) fn ask(&mut self, call: Call) -> StepResult<&'a Outcome> {
-        let mut call = Some(call);
-        self.ask_with(&mut || call.take().unwrap_or_default())
+        self.ask_with(|| call)
     }
 
     /// Returns the subject of a request to the JetStream API.

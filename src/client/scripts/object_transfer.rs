@@ -30,7 +30,7 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
     let go = op.dialect == Dialect::Go;
     let subject = name::chunks(&op.bucket, script.id);
     let (now, id) = (script.now, script.id);
-    let mut upload = || {
+    let upload = || {
         Call::Upload(Box::new(Upload {
             subject: subject.clone(),
             content: op.content.clone().unwrap_or_default(),
@@ -40,15 +40,15 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
         }))
     };
     if go || op.content.as_ref().is_some_and(|content| content.size() > 0) {
-        let outcome = script.ask_with(&mut upload)?;
+        let outcome = script.ask_with(upload)?;
         check(op, script, &subject, outcome)?;
     }
     if !go {
-        let mut last = || {
+        let last = || {
             let message = meta_message(op, &described(op, id, now));
             Call::JsPublish { message, count: 1, retries: 0 }
         };
-        let outcome = script.ask_with(&mut last)?;
+        let outcome = script.ask_with(last)?;
         check(op, script, &subject, outcome)?;
     }
     if let Some(old) = old {

@@ -64,7 +64,7 @@ impl Field {
         place: FieldKind,
         flag: Flag,
         text: &str,
-        fill: &dyn Fn(&str) -> Option<String>,
+        fill: impl Fn(&str) -> Option<String>,
     ) -> Option<Self> {
         let asked = text.strip_prefix('?');
         let mut field = Self::other(place, flag);
@@ -219,7 +219,7 @@ impl Field {
             return None;
         }
         let name = || self.label();
-        self.values().into_iter().find_map(|value| check(self.flag.kind, value, &name).err())
+        self.values().into_iter().find_map(|value| check(self.flag.kind, value, name).err())
     }
 
     /// Writes it as a flag, unless it says nothing new.

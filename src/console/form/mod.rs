@@ -61,7 +61,7 @@ impl Form {
         title: String,
         line: &str,
         facts: &Facts,
-        fill: &dyn Fn(&str) -> Option<String>,
+        fill: impl Fn(&str) -> Option<String>,
     ) -> Option<Self> {
         let mut command: &'static Command = &NATS;
         let mut path = vec![command.name];
@@ -86,7 +86,7 @@ impl Form {
                     (place, flag, if is_off { "false" } else { value })
                 }
             };
-            fields.push(Field::filled(place, flag, text, fill)?);
+            fields.push(Field::filled(place, flag, text, &fill)?);
         }
         if path.get(1).is_some_and(|name| NATS.sub(name).is_some_and(|command| command.own)) {
             path.remove(0);
@@ -150,7 +150,7 @@ impl Form {
 
     /// Changes the value of a field. The subjects of a new stream follow its name until they are changed.
     pub fn set(&mut self, n: usize, to: String) {
-        let subjects = |name: &str| format!("{}.>", name.to_ascii_lowercase());
+        let subjects = |name: &str| format!("{}.>", name.to_lowercase());
         let Some(field) = self.fields.get_mut(n) else { return };
         let before = subjects(&std::mem::replace(&mut field.value, to));
         if field.names_asset() {
@@ -209,7 +209,7 @@ impl Form {
 }
 
 /// Returns a text with the values of its holes; nothing if one has none.
-pub fn filled(text: &str, fill: &dyn Fn(&str) -> Option<String>) -> Option<String> {
+pub fn filled(text: &str, fill: impl Fn(&str) -> Option<String>) -> Option<String> {
     let mut parts = text.split(['{', '}']);
     let mut filled = parts.next()?.to_owned();
     while let (Some(hole), Some(after)) = (parts.next(), parts.next()) {

@@ -26,7 +26,7 @@ pub(super) fn write(fields: &[Field], name: &str, line: &mut LineBuilder) {
             let found = parts.iter().find(|(_, field)| field.flag.name == wanted);
             found.map_or("", |(_, field)| field.value.as_str())
         };
-        return add(line, name, &origin(&part));
+        return add(line, name, &origin(part));
     }
     for (_, field) in parts {
         add(line, name, &format!("{}:{}", field.flag.name, field.value));
@@ -45,7 +45,7 @@ pub(super) fn add(line: &mut LineBuilder, name: &str, value: &str) {
 
 /// Returns an origin as the console reads it: its name, or its settings as JSON. The name may follow its
 /// domain and a slash.
-fn origin<'a>(part: &dyn Fn(&str) -> &'a str) -> String {
+fn origin<'a>(part: impl Fn(&str) -> &'a str) -> String {
     let (domain, name) = part("stream").split_once('/').unwrap_or((part("domain"), part("stream")));
     let (filter, transform) = (part("filter"), part("transform"));
     if domain.is_empty() && filter.is_empty() && transform.is_empty() {

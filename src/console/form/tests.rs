@@ -50,7 +50,7 @@ fn read(line: &str) -> Invocation {
     }
 }
 
-fn form(line: &str, fill: &dyn Fn(&str) -> Option<String>) -> Form {
+fn form(line: &str, fill: impl Fn(&str) -> Option<String>) -> Form {
     Form::new(String::new(), line, &Facts::default(), fill).expect(line)
 }
 
@@ -73,7 +73,7 @@ proptest! {
             line.push_str(&format!(" --{}=?{{{}}}", flag.name, args.len() + n));
         }
         let all = || args.iter().chain(flags.iter().map(|(_, value)| value));
-        let form = form(&line, &|hole| all().nth(hole.parse().ok()?).cloned());
+        let form = form(&line, |hole| all().nth(hole.parse().ok()?).cloned());
         prop_assert!(form.fields.iter().all(|field| field.error().is_none()));
         let read = read(&form.line());
         prop_assert_eq!(&read.args, &args);
@@ -103,7 +103,7 @@ fn only_changed_settings_are_written() {
         })
     };
     let line = "stream edit {stream} --max-age=?{=max_age} --max-msgs=?{=max_msgs} --retention=?{=retention} --force";
-    let mut form = form(line, &fill);
+    let mut form = form(line, fill);
     let values: Vec<&str> = form.fields.iter().take(4).map(|field| field.value.as_str()).collect();
     assert_eq!(values, ["ORDERS", "1h", "-1", "workq"]);
     assert!(form.fields[0].is_fixed && form.asks());
@@ -111,7 +111,7 @@ fn only_changed_settings_are_written() {
     form.fields[1].value = String::new();
     form.fields[2].value = "10".to_owned();
     assert_eq!(form.line(), "nats stream edit ORDERS --max-age 0s --max-msgs 10 --force");
-    let unknown = Form::new(String::new(), "stream rm {seq}", &Facts::default(), &fill);
+    let unknown = Form::new(String::new(), "stream rm {seq}", &Facts::default(), fill);
     assert_eq!(unknown, None);
 }
 
@@ -119,7 +119,7 @@ fn only_changed_settings_are_written() {
 fn parts_are_fields_and_one_value() {
     let mut form = form(
         "stream add ?COPY --mirror.stream=?ORDERS --mirror.domain=? --mirror.filter=? --mirror.transform=?",
-        &|_| None,
+        |_| None,
     );
     assert_eq!(form.fields[3].label(), "Mirror filter");
     assert_eq!(form.line(), "nats stream add COPY --mirror ORDERS");
@@ -134,7 +134,7 @@ fn parts_are_fields_and_one_value() {
         "{text}"
     );
 
-    let mut form = self::form("pub ?a ?b --header.Nats-Msg-Id=?7 --header=?", &|_| None);
+    let mut form = self::form("pub ?a ?b --header.Nats-Msg-Id=?7 --header=?", |_| None);
     assert_eq!(form.line(), "nats pub a b --header Nats-Msg-Id:7");
     form.fields[3].value = "A:1\nB:2\n".to_owned();
     assert_eq!(read(&form.line()).all("header"), ["A:1", "B:2", "Nats-Msg-Id:7"]);
@@ -142,7 +142,7 @@ fn parts_are_fields_and_one_value() {
 
 #[test]
 fn a_wrong_value_says_so_at_its_field() {
-    let mut form = form("kv add ?settings --ttl=? --history=?5", &|_| None);
+    let mut form = form("kv add ?settings --ttl=? --history=?5", |_| None);
     form.fields[1].value = "soon".to_owned();
     let error = form.fields[1].error().map(|error| error.to_string());
     let words = r#"TTL takes a duration such as 90s, 1h30m or 2d, not "soon""#;
@@ -180,7 +180,7 @@ fn numbers_go_in_usual_steps() {
 fn settings_that_a_thing_has_are_not_shown_as_defaults() {
     let fill = |hole: &str| Some(if hole == "=num_replicas" { "3" } else { "old" }.to_owned());
     let line = "stream edit {stream} --replicas=?{=num_replicas} --discard=?{=discard} --force";
-    let mut edit = form(line, &fill);
+    let mut edit = form(line, fill);
     assert_eq!(edit.fields.len(), 4, "{edit:?}");
     // They can be changed, but not taken back.
     for n in [1, 2] {
@@ -191,7 +191,7 @@ fn settings_that_a_thing_has_are_not_shown_as_defaults() {
 
 #[test]
 fn a_choice_has_each_word_once_and_every_client() {
-    let mut add = form("stream add ?A --storage=? --retention=?", &|_| None);
+    let mut add = form("stream add ?A --storage=? --retention=?", |_| None);
     assert_eq!(add.fields[1].options, ["file", "memory"]);
     assert_eq!(add.fields[2].options, ["limits", "interest", "workq"]);
     let client = add.fields.iter_mut().find(|field| field.flag.name == "as").expect("a field");
@@ -201,7 +201,7 @@ fn a_choice_has_each_word_once_and_every_client() {
 
 #[test]
 fn the_subjects_of_a_new_stream_follow_its_name() {
-    let mut form = form("stream add ?EVENTS --subjects=?events.>", &|_| None);
+    let mut form = form("stream add ?EVENTS --subjects=?events.>", |_| None);
     for (name, subjects) in [("", ".>"), ("TASKS", "tasks.>")] {
         form.set(0, name.to_owned());
         assert_eq!(form.fields[1].value, subjects);

@@ -126,7 +126,7 @@ impl Parser {
             let Some(arg) = command.args.get(self.args.len()).or(rest) else {
                 return Err(UsageError::Unexpected { word: word.to_owned(), path: self.path() });
             };
-            check(arg.kind, word, &|| arg_name(arg))?;
+            check(arg.kind, word, || arg_name(arg))?;
             self.args.push(word.to_owned());
             return Ok(());
         }
@@ -228,7 +228,7 @@ impl Parser {
         let Some(value) = value.or_else(|| rest.next_if(next)) else {
             return Err(UsageError::MissingValue { flag: format!("--{}", flag.name) });
         };
-        check(flag.kind, value, &|| format!("--{}", flag.name))?;
+        check(flag.kind, value, || format!("--{}", flag.name))?;
         self.set(flag, value)
     }
 

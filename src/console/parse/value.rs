@@ -12,7 +12,7 @@ use crate::nats::time::parse_duration;
 pub(in crate::console) fn check(
     kind: Kind,
     value: &str,
-    name: &dyn Fn() -> String,
+    name: impl Fn() -> String,
 ) -> Result<(), UsageError> {
     let wants = |wanted: &'static str| {
         Err(UsageError::BadValue { name: name(), value: value.to_owned(), wanted })

@@ -97,7 +97,7 @@ fn balance(
     for (name, peers) in clusters.iter_mut() {
         let servers: Vec<&str> = peers.keys().copied().collect();
         for from in servers {
-            moved += relieve(run, peers, from, &|run, entity: &str, to: &str| {
+            moved += relieve(run, peers, from, |run, entity: &str, to: &str| {
                 run.log(run.at(), format!("Moving {entity} to available server in cluster {name}"));
                 run.log(
                     run.at(),
@@ -130,7 +130,7 @@ fn relieve(
     run: &mut Run<'_>,
     peers: &mut BTreeMap<&str, Peer<'_>>,
     from: &str,
-    ask: &dyn Fn(&mut Run<'_>, &str, &str) -> ScriptResult<bool>,
+    ask: impl Fn(&mut Run<'_>, &str, &str) -> ScriptResult<bool>,
 ) -> ScriptResult<u64> {
     let Some(peer) = peers.get(from).filter(|peer| peer.offset > 0) else { return Ok(0) };
     let (leads, mut above) = (peer.leads.clone(), peer.offset);

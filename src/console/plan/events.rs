@@ -46,10 +46,10 @@ pub(crate) fn events(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let mut received: Vec<(Time, &Message)> =
         views.iter().flat_map(|view| view.received.iter().copied()).collect();
     received.sort_by_key(|(at, _)| *at);
-    let filter = line.text("filter").map(str::to_ascii_lowercase);
+    let filter = line.text("filter").map(str::to_lowercase);
     for (_, message) in received {
         let text = message.text();
-        if filter.as_ref().is_none_or(|part| text.to_ascii_lowercase().contains(part)) {
+        if filter.as_ref().is_none_or(|part| text.to_lowercase().contains(part)) {
             print_event(run, line, &text);
         }
     }

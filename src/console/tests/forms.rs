@@ -11,7 +11,7 @@ fn rejected(
     line: &str,
     (changed, to): (&str, &str),
 ) -> Option<&'static str> {
-    let mut form = Form::new(String::new(), line, &Facts::default(), &|_| None).expect(line);
+    let mut form = Form::new(String::new(), line, &Facts::default(), |_| None).expect(line);
     let field = form.fields.iter_mut().find(|field| field.flag.name == changed).expect(changed);
     to.clone_into(&mut field.value);
     let output = console.output_of(&form.line());

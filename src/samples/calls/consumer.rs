@@ -1,12 +1,12 @@
 //! Calls on consumers, and answers to their messages.
 
-use super::{Call, Cells, call, cells};
+use super::{Call, Cells};
 
 pub(in crate::samples) static CALLS: &[&Call] =
     &[&CREATE, &UPDATE, &PAUSE, &RESUME, &INFO, &DELETE, &WORK];
 
 /// The answers to a message, for [`WORK`].
-pub(in crate::samples) static ACK: Cells = cells! {
+pub(in crate::samples) static ACK: Cells = Cells {
     python: "await msg.ack()",
     go: "err = msg.Ack()?",
     javascript: "msg.ack();",
@@ -14,7 +14,7 @@ pub(in crate::samples) static ACK: Cells = cells! {
     cli: "--ack",
 };
 
-pub(in crate::samples) static NAK: Cells = cells! {
+pub(in crate::samples) static NAK: Cells = Cells {
     python: "await msg.nak()",
     go: "err = msg.Nak()?",
     javascript: "msg.nak();",
@@ -22,7 +22,7 @@ pub(in crate::samples) static NAK: Cells = cells! {
     cli: "--nak",
 };
 
-pub(in crate::samples) static NAK_LATER: Cells = cells! {
+pub(in crate::samples) static NAK_LATER: Cells = Cells {
     python: "await msg.nak(delay=$delay)",
     go: "err = msg.NakWithDelay($delay)?",
     javascript: "msg.nak($millis);",
@@ -30,7 +30,7 @@ pub(in crate::samples) static NAK_LATER: Cells = cells! {
     cli: "--nak",
 };
 
-pub(in crate::samples) static TERM: Cells = cells! {
+pub(in crate::samples) static TERM: Cells = Cells {
     python: "await msg.term()",
     go: "err = msg.Term()?",
     javascript: "msg.term();",
@@ -39,7 +39,7 @@ pub(in crate::samples) static TERM: Cells = cells! {
 };
 
 /// No answer yet.
-pub(in crate::samples) static LATER: Cells = cells! {
+pub(in crate::samples) static LATER: Cells = Cells {
     python: "# Later: await msg.ack()",
     go: "// Later: msg.Ack()",
     javascript: "// Later: msg.ack();",
@@ -47,7 +47,7 @@ pub(in crate::samples) static LATER: Cells = cells! {
     cli: "--no-ack",
 };
 
-pub(in crate::samples) static IN_PROGRESS: Cells = cells! {
+pub(in crate::samples) static IN_PROGRESS: Cells = Cells {
     python: "# Every few seconds, while the work goes on:\n\
              await msg.in_progress()\n\
              # When it is done:\n\
@@ -67,7 +67,7 @@ pub(in crate::samples) static IN_PROGRESS: Cells = cells! {
     cli: "--ack",
 };
 
-pub(in crate::samples) static CREATE: Call = call! {
+pub(in crate::samples) static CREATE: Call = Call {
     title: "Create a consumer",
     opens: None,
     says: "The consumer is ready.",
@@ -82,7 +82,7 @@ pub(in crate::samples) static CREATE: Call = call! {
     },
 };
 
-pub(in crate::samples) static UPDATE: Call = call! {
+pub(in crate::samples) static UPDATE: Call = Call {
     title: "Change a consumer",
     opens: None,
     says: "The consumer is changed.",
@@ -103,7 +103,7 @@ pub(in crate::samples) static UPDATE: Call = call! {
     },
 };
 
-pub(in crate::samples) static PAUSE: Call = call! {
+pub(in crate::samples) static PAUSE: Call = Call {
     title: "Pause a consumer",
     opens: None,
     says: "The consumer is paused.",
@@ -119,7 +119,7 @@ pub(in crate::samples) static PAUSE: Call = call! {
     },
 };
 
-pub(in crate::samples) static RESUME: Call = call! {
+pub(in crate::samples) static RESUME: Call = Call {
     title: "Resume a consumer",
     opens: None,
     says: "The consumer continues.",
@@ -133,7 +133,7 @@ pub(in crate::samples) static RESUME: Call = call! {
     },
 };
 
-pub(in crate::samples) static INFO: Call = call! {
+pub(in crate::samples) static INFO: Call = Call {
     title: "Get the state of a consumer",
     opens: None,
     says: "",
@@ -152,7 +152,7 @@ pub(in crate::samples) static INFO: Call = call! {
     },
 };
 
-pub(in crate::samples) static DELETE: Call = call! {
+pub(in crate::samples) static DELETE: Call = Call {
     title: "Delete a consumer",
     opens: None,
     says: "The consumer is deleted.",
@@ -166,7 +166,7 @@ pub(in crate::samples) static DELETE: Call = call! {
     },
 };
 
-pub(in crate::samples) static WORK: Call = call! {
+pub(in crate::samples) static WORK: Call = Call {
     title: "Take a message and answer it",
     opens: None,
     says: "",

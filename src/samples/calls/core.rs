@@ -1,6 +1,6 @@
 //! Calls that publish and subscribe.
 
-use super::{Call, Cells, call, cells};
+use super::{Call, Cells};
 
 pub(in crate::samples) static CALLS: &[&Call] = &[
     &PUBLISH,
@@ -13,7 +13,7 @@ pub(in crate::samples) static CALLS: &[&Call] = &[
 ];
 
 /// A header, for calls that send some.
-pub(in crate::samples) static HEADER: Cells = cells! {
+pub(in crate::samples) static HEADER: Cells = Cells {
     python: "$name: $text",
     go: "message.Header.Add($name, $text)",
     javascript: "header.append($name, $text);",
@@ -21,7 +21,7 @@ pub(in crate::samples) static HEADER: Cells = cells! {
     cli: "",
 };
 
-pub(in crate::samples) static PUBLISH: Call = call! {
+pub(in crate::samples) static PUBLISH: Call = Call {
     title: "Publish to a stream",
     opens: None,
     says: "",
@@ -38,7 +38,7 @@ pub(in crate::samples) static PUBLISH: Call = call! {
     },
 };
 
-pub(in crate::samples) static PUBLISH_WITH_HEADERS: Call = call! {
+pub(in crate::samples) static PUBLISH_WITH_HEADERS: Call = Call {
     title: "Publish to a stream, with headers",
     opens: None,
     says: "",
@@ -62,7 +62,7 @@ pub(in crate::samples) static PUBLISH_WITH_HEADERS: Call = call! {
     },
 };
 
-pub(in crate::samples) static PUBLISH_TO_ANYONE: Call = call! {
+pub(in crate::samples) static PUBLISH_TO_ANYONE: Call = Call {
     title: "Publish without waiting for an ack",
     opens: None,
     says: "Published.",
@@ -75,7 +75,7 @@ pub(in crate::samples) static PUBLISH_TO_ANYONE: Call = call! {
     },
 };
 
-pub(in crate::samples) static PUBLISH_TO_ANYONE_WITH_HEADERS: Call = call! {
+pub(in crate::samples) static PUBLISH_TO_ANYONE_WITH_HEADERS: Call = Call {
     title: "Publish with headers, without waiting for an ack",
     opens: None,
     says: "Published.",
@@ -95,7 +95,7 @@ pub(in crate::samples) static PUBLISH_TO_ANYONE_WITH_HEADERS: Call = call! {
     },
 };
 
-pub(in crate::samples) static REQUEST: Call = call! {
+pub(in crate::samples) static REQUEST: Call = Call {
     title: "Send a request",
     opens: None,
     says: "",
@@ -112,7 +112,7 @@ pub(in crate::samples) static REQUEST: Call = call! {
     },
 };
 
-pub(in crate::samples) static SUBSCRIBE: Call = call! {
+pub(in crate::samples) static SUBSCRIBE: Call = Call {
     title: "Subscribe",
     opens: None,
     says: "",
@@ -137,7 +137,7 @@ pub(in crate::samples) static SUBSCRIBE: Call = call! {
     },
 };
 
-pub(in crate::samples) static ROUND_TRIP: Call = call! {
+pub(in crate::samples) static ROUND_TRIP: Call = Call {
     title: "Reach the server and back",
     opens: None,
     says: "The server answers.",

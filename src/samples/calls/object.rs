@@ -1,11 +1,11 @@
 //! Calls on object stores.
 
-use super::{Call, Cells, call, cells};
+use super::{Call, Cells};
 
 pub(in crate::samples) static CALLS: &[&Call] =
     &[&CREATE_STORE, &DELETE_STORE, &SEAL, &PUT, &GET, &INFO, &LIST, &WATCH, &DELETE];
 
-static OPEN: Cells = cells! {
+static OPEN: Cells = Cells {
     python: "obj = await js.object_store($bucket)",
     go: "obj, err := js.ObjectStore(ctx, $bucket)?",
     javascript: "const obj = await new Objm(nc).open($bucket);",
@@ -13,7 +13,7 @@ static OPEN: Cells = cells! {
     cli: "",
 };
 
-pub(in crate::samples) static CREATE_STORE: Call = call! {
+pub(in crate::samples) static CREATE_STORE: Call = Call {
     title: "Create an object store",
     opens: None,
     says: "The store is ready.",
@@ -26,7 +26,7 @@ pub(in crate::samples) static CREATE_STORE: Call = call! {
     },
 };
 
-pub(in crate::samples) static DELETE_STORE: Call = call! {
+pub(in crate::samples) static DELETE_STORE: Call = Call {
     title: "Delete an object store",
     opens: None,
     says: "The store is deleted.",
@@ -40,7 +40,7 @@ pub(in crate::samples) static DELETE_STORE: Call = call! {
     },
 };
 
-pub(in crate::samples) static SEAL: Call = call! {
+pub(in crate::samples) static SEAL: Call = Call {
     title: "Seal an object store",
     opens: Some(&OPEN),
     says: "The store cannot change any more.",
@@ -54,7 +54,7 @@ pub(in crate::samples) static SEAL: Call = call! {
     },
 };
 
-pub(in crate::samples) static PUT: Call = call! {
+pub(in crate::samples) static PUT: Call = Call {
     title: "Put a file",
     opens: Some(&OPEN),
     says: "",
@@ -78,7 +78,7 @@ pub(in crate::samples) static PUT: Call = call! {
     },
 };
 
-pub(in crate::samples) static GET: Call = call! {
+pub(in crate::samples) static GET: Call = Call {
     title: "Get an object",
     opens: Some(&OPEN),
     says: "",
@@ -96,7 +96,7 @@ pub(in crate::samples) static GET: Call = call! {
     },
 };
 
-pub(in crate::samples) static INFO: Call = call! {
+pub(in crate::samples) static INFO: Call = Call {
     title: "Get the info of an object",
     opens: Some(&OPEN),
     says: "",
@@ -113,7 +113,7 @@ pub(in crate::samples) static INFO: Call = call! {
     },
 };
 
-pub(in crate::samples) static LIST: Call = call! {
+pub(in crate::samples) static LIST: Call = Call {
     title: "List the objects",
     opens: Some(&OPEN),
     says: "",
@@ -135,7 +135,7 @@ pub(in crate::samples) static LIST: Call = call! {
     },
 };
 
-pub(in crate::samples) static WATCH: Call = call! {
+pub(in crate::samples) static WATCH: Call = Call {
     title: "Watch objects",
     opens: Some(&OPEN),
     says: "",
@@ -166,7 +166,7 @@ pub(in crate::samples) static WATCH: Call = call! {
     },
 };
 
-pub(in crate::samples) static DELETE: Call = call! {
+pub(in crate::samples) static DELETE: Call = Call {
     title: "Delete an object",
     opens: Some(&OPEN),
     says: "The object is deleted.",

@@ -1,6 +1,6 @@
 //! Calls on streams and their messages.
 
-use super::{Call, call};
+use super::{Call, Cells};
 
 pub(in crate::samples) static CALLS: &[&Call] = &[
     &CREATE,
@@ -16,7 +16,7 @@ pub(in crate::samples) static CALLS: &[&Call] = &[
     &DELETE_MESSAGE,
 ];
 
-pub(in crate::samples) static CREATE: Call = call! {
+pub(in crate::samples) static CREATE: Call = Call {
     title: "Create a stream",
     opens: None,
     says: "The stream is ready.",
@@ -31,57 +31,46 @@ pub(in crate::samples) static CREATE: Call = call! {
 
 /// Makes an update of any stream. The server takes a complete configuration: missing fields would return to
 /// their defaults.
-macro_rules! update {
-    (title: $title:literal, says: $says:literal, cli: $cli:literal) => {
-        call! {
-            title: $title,
-            opens: None,
-            says: $says,
-            cells: Cells {
-                python: "info = await js.stream_info($stream)\n\
+const fn update(title: &'static str, says: &'static str, cli: &'static str) -> Call {
+    Call {
+        title,
+        opens: None,
+        says,
+        cells: Cells {
+            python: "info = await js.stream_info($stream)\n\
 await js.update_stream(info.config, $fields)",
-                go: "stream, err := js.Stream(ctx, $stream)?\n\
+            go: "stream, err := js.Stream(ctx, $stream)?\n\
 config := stream.CachedInfo().Config\n\
 $changes\n\
 _, err = js.UpdateStream(ctx, config)?",
-                javascript: "await jsm.streams.update($stream, { $fields });",
-                rust: "let stream = js.get_stream($stream).await?;\n\
+            javascript: "await jsm.streams.update($stream, { $fields });",
+            rust: "let stream = js.get_stream($stream).await?;\n\
 let mut config = stream.cached_info().config.clone();\n\
 $changes\n\
 js.update_stream(config).await?;",
-                cli: $cli,
-            },
-        }
-    };
+            cli,
+        },
+    }
 }
 
-pub(in crate::samples) static UPDATE: Call = update! {
-    title: "Change a stream",
-    says: "The stream is changed.",
-    cli: "nats stream edit $stream $fields --force"
-};
+pub(in crate::samples) static UPDATE: Call =
+    update("Change a stream", "The stream is changed.", "nats stream edit $stream $fields --force");
 
-pub(in crate::samples) static UPDATE_SOURCES: Call = update! {
-    title: "Change the sources of a stream",
-    says: "The stream is changed.",
-    cli: "# natscli takes new sources only from a file:\n\
-          # nats stream edit NAME --config FILE"
-};
+pub(in crate::samples) static UPDATE_SOURCES: Call = update(
+    "Change the sources of a stream",
+    "The stream is changed.",
+    "# natscli takes new sources only from a file:\n\
+          # nats stream edit NAME --config FILE",
+);
 
 /// Most clients can change a bucket only through its stream.
-pub(in crate::samples) static UPDATE_BUCKET: Call = update! {
-    title: "Change a bucket",
-    says: "The bucket is changed.",
-    cli: "nats kv edit $bucket $flags"
-};
+pub(in crate::samples) static UPDATE_BUCKET: Call =
+    update("Change a bucket", "The bucket is changed.", "nats kv edit $bucket $flags");
 
-pub(in crate::samples) static UPDATE_STORE: Call = update! {
-    title: "Change an object store",
-    says: "The store is changed.",
-    cli: "nats object edit $bucket $flags"
-};
+pub(in crate::samples) static UPDATE_STORE: Call =
+    update("Change an object store", "The store is changed.", "nats object edit $bucket $flags");
 
-pub(in crate::samples) static INFO: Call = call! {
+pub(in crate::samples) static INFO: Call = Call {
     title: "Get the state of a stream",
     opens: None,
     says: "",
@@ -101,7 +90,7 @@ pub(in crate::samples) static INFO: Call = call! {
     },
 };
 
-pub(in crate::samples) static MIRROR_INFO: Call = call! {
+pub(in crate::samples) static MIRROR_INFO: Call = Call {
     title: "Get the lag of a mirror",
     opens: None,
     says: "",
@@ -126,7 +115,7 @@ pub(in crate::samples) static MIRROR_INFO: Call = call! {
     },
 };
 
-pub(in crate::samples) static PURGE: Call = call! {
+pub(in crate::samples) static PURGE: Call = Call {
     title: "Purge a stream",
     opens: None,
     says: "The messages are deleted.",
@@ -143,7 +132,7 @@ pub(in crate::samples) static PURGE: Call = call! {
     },
 };
 
-pub(in crate::samples) static DELETE: Call = call! {
+pub(in crate::samples) static DELETE: Call = Call {
     title: "Delete a stream",
     opens: None,
     says: "The stream is deleted.",
@@ -156,7 +145,7 @@ pub(in crate::samples) static DELETE: Call = call! {
     },
 };
 
-pub(in crate::samples) static GET_MESSAGE: Call = call! {
+pub(in crate::samples) static GET_MESSAGE: Call = Call {
     title: "Get a message",
     opens: None,
     says: "",
@@ -176,7 +165,7 @@ pub(in crate::samples) static GET_MESSAGE: Call = call! {
     },
 };
 
-pub(in crate::samples) static DELETE_MESSAGE: Call = call! {
+pub(in crate::samples) static DELETE_MESSAGE: Call = Call {
     title: "Delete a message",
     opens: None,
     says: "The message is deleted.",

@@ -1,7 +1,6 @@
 //! Client connections: the operations that clients send, and the answers of the server.
 
-use std::collections::BTreeMap;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::ops::Deref;
 use std::sync::Arc;
 

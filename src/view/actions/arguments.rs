@@ -41,7 +41,7 @@ impl<'a> Selected<'a> {
 
     /// Replaces the holes in a text; nothing if one has no value.
     pub(crate) fn filled(&self, text: &str) -> Option<String> {
-        filled(text, &|hole| self.value(hole))
+        filled(text, |hole| self.value(hole))
     }
 
     /// Returns the value for a hole.

@@ -31,7 +31,7 @@ fn choices(
 ) -> Vec<FaultLevel> {
     let mut values = usual.to_vec();
     values.push(now);
-    values.sort_by_key(|value| *value);
+    values.sort();
     values.dedup();
     let choice = |value: i64| {
         let fault = kind.fault(vec![process.to_owned()], value);

@@ -276,7 +276,7 @@ pub fn form(
         Some(name) => format!("{label} · {name}"),
         None => label,
     };
-    let form = Form::new(title, action.line, &facts(world), &|hole| selected.value(hole))?;
+    let form = Form::new(title, action.line, &facts(world), |hole| selected.value(hole))?;
     // Only requests to JetStream depend on the domain.
     let group = action.line.split(' ').next().unwrap_or_default();
     Some(match selected.far_domain() {

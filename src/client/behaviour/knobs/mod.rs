@@ -130,8 +130,8 @@ pub fn describe_changes<T: AsRef<str>>(changes: &[(T, String)]) -> String {
         let knob = apps.flat_map(|app| app.knobs()).find(|knob| knob.name == name);
         let label = knob.map_or(name, |knob| knob.label).trim_start_matches("… ");
         // "NAK delay" keeps its capitals.
-        let is_word = label.chars().nth(1).is_some_and(|letter| letter.is_ascii_lowercase());
-        let label = if is_word { label.to_ascii_lowercase() } else { label.to_owned() };
+        let is_word = label.chars().nth(1).is_some_and(char::is_lowercase);
+        let label = if is_word { label.to_lowercase() } else { label.to_owned() };
         format!("{label} {value}")
     };
     match changes {

@@ -135,7 +135,7 @@ impl Ways<'_> {
         }
         let mut places = vec![[0.0; 2]; plans.len()];
         for (side, ends) in sides.iter_mut() {
-            ends.sort_by_key(|end| *end);
+            ends.sort();
             let (low, high) = self.range(*side);
             let share = (high - low) / (ends.len() as f64 + 1.0);
             // Opposite sides differ, so that crossing lines do not meet.
