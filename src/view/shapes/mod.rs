@@ -15,6 +15,8 @@ mod shape;
 mod stage;
 mod streams;
 mod symbols;
+#[cfg(test)]
+mod tests;
 
 pub use diagram::diagram;
 pub use icon::Icon;
