@@ -1,5 +1,8 @@
 //! The languages in which calls are shown: the frame of a program, and the imports of what it uses.
 
+use std::fmt::{self, Display};
+use std::str::FromStr;
+
 /// A language.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Language {
@@ -14,6 +17,20 @@ pub enum Language {
     Rust,
     /// Commands of the `nats` CLI.
     Cli,
+}
+
+impl Display for Language {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
+    }
+}
+
+impl FromStr for Language {
+    type Err = ();
+
+    fn from_str(name: &str) -> Result<Self, ()> {
+        Self::ALL.into_iter().find(|language| language.name() == name).ok_or(())
+    }
 }
 
 impl Language {
@@ -34,11 +51,6 @@ impl Language {
             Self::Rust => "Rust",
             Self::Cli => "nats CLI",
         }
-    }
-
-    /// Returns the language with this name.
-    pub fn parse(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|language| language.name() == name)
     }
 
     /// Returns a level of indentation.
@@ -255,8 +267,8 @@ mod tests {
     #[test]
     fn languages_are_found_by_their_names() {
         for language in Language::ALL {
-            assert_eq!(Language::parse(language.name()), Some(language));
+            assert_eq!(language.to_string().parse(), Ok(language));
         }
-        assert_eq!(Language::parse("Cobol"), None);
+        assert_eq!("Cobol".parse::<Language>(), Err(()));
     }
 }

@@ -1,7 +1,9 @@
 //! The menu of a thing on the stage, with its actions.
 
+use leptos::ev;
 use leptos::html::Div;
 use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::JsCast;
 
 use crate::view::base::format::rounded;
@@ -25,13 +27,12 @@ pub(crate) fn ContextMenu() -> impl IntoView {
             focus_item(&menu, 0);
         }
     });
-    let outside = window_event_listener(leptos::ev::pointerdown, move |event| {
+    let _ = use_event_listener(window(), ev::pointerdown, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<web_sys::Node>().ok());
         if node.get_untracked().is_some_and(|menu| !menu.contains(target.as_ref())) {
             overlays.menu.set(None);
         }
     });
-    on_cleanup(move || outside.remove());
     move || {
         let (x, y) = open.get()?;
         let (title, actions, more) = player.model.with_untracked(|model| {

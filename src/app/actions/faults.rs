@@ -2,12 +2,12 @@
 //! over the stage.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use crate::view::model::ActiveFault;
 use crate::world::Input;
 use crate::world::faults::{CRASH, partition};
 
+use crate::app::browser::dom::query;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
 use crate::app::widgets::icon::Icon;
@@ -210,8 +210,7 @@ pub(crate) fn CutHint() -> impl IntoView {
 
 /// Opens the list and focuses it, or closes it.
 pub(crate) fn toggle() {
-    let button = document().query_selector(".fault-list summary").ok().flatten();
-    if let Some(button) = button.and_then(|b| b.dyn_into::<web_sys::HtmlElement>().ok()) {
+    if let Some(button) = query::<web_sys::HtmlElement>(".fault-list summary") {
         button.click();
         // In a talk, it is there only while the list is open.
         let _ = button.focus();

@@ -5,15 +5,15 @@ use std::cell::RefCell;
 use leptos::html::Dialog;
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
-use wasm_bindgen::JsCast;
 
 use crate::console::form::{Control, Field, step};
 use crate::console::{Form, LineKind, Output, State};
 
 use super::command_link::with_command_links;
+use crate::app::browser::dom::query;
+use crate::app::browser::screen::Screen;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::{Overlays, focus_stage};
-use crate::app::state::viewport::{is_narrow, is_phone};
 use crate::app::widgets::drag_number::drag_number;
 use crate::app::widgets::icon::Icon;
 
@@ -63,6 +63,7 @@ impl FormState {
 /// The open form, if there is one.
 #[component]
 pub(crate) fn ActionForm() -> impl IntoView {
+    let screen = expect_context::<Screen>();
     let player = expect_context::<PlayerHandle>();
     let overlays = expect_context::<Overlays>();
     let dialog = NodeRef::<Dialog>::new();
@@ -72,7 +73,7 @@ pub(crate) fn ActionForm() -> impl IntoView {
             (true, false) => {
                 let _ = dialog.show_modal();
                 // On a small screen, the keyboard would cover the form.
-                if !is_narrow() {
+                if !screen.is_narrow() {
                     focus(".form__row :is(input, select, textarea)");
                 }
             }
@@ -99,17 +100,16 @@ pub(crate) fn ActionForm() -> impl IntoView {
 
 /// Puts the focus on the first element that matches a selector.
 fn focus(selector: &str) {
-    let found = document().query_selector(selector).ok().flatten();
+    let Some(field) = query::<web_sys::HtmlElement>(selector) else { return };
     // Fields that are not shown can't have the focus.
-    if let Some(Ok(Some(hidden))) = found.as_ref().map(|found| found.closest("details")) {
+    if let Ok(Some(hidden)) = field.closest("details") {
         let _ = hidden.set_attribute("open", "");
     }
-    if let Some(field) = found.and_then(|found| found.dyn_into::<web_sys::HtmlElement>().ok()) {
-        let _ = field.focus();
-    }
+    let _ = field.focus();
 }
 
 fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl IntoView {
+    let screen = expect_context::<Screen>();
     let (line, sent) = (RwSignal::new(String::new()), RwSignal::new(None));
     let answer = Memo::new(move |_| {
         let (line, before) = (line.get(), sent.get()?);
@@ -137,7 +137,7 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
             let created = overlays.form.with_untracked(|form| form.as_ref()?.creates());
             overlays.form.set(None);
             // The next actions are about it. On a phone, the inspector would cover it.
-            if let Some(name) = created.filter(|_| !is_phone()) {
+            if let Some(name) = created.filter(|_| !screen.is_phone()) {
                 player.select_stream(&name);
             }
         } else if let Some(Some(n)) = filling.rejected.get() {
@@ -159,7 +159,7 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
         let line = untrack(|| filling.written());
         filling.line.set(line.clone());
         filling.sent.set(Some(player.outputs(&line).len()));
-        match is_phone() {
+        match screen.is_phone() {
             // The console's output would cover the inspector.
             true => player.enter_line(&line),
             false => player.run_line(&line),

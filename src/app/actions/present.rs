@@ -1,7 +1,9 @@
-//! The mode for talks: stage, caption and transport fill the screen, and everything grows with it. Panels
+//! The mode for talks: stage, caption and playback bar fill the screen, and everything grows with it. Panels
 //! open with a key each, beside the stage.
 
+use leptos::ev;
 use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
 
 use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
@@ -46,17 +48,13 @@ pub(crate) fn request_fullscreen(player: PlayerHandle) -> bool {
 #[component]
 pub(crate) fn LeaveButton() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    for name in ["click", "fullscreenchange"] {
-        let listener = window_event_listener_untyped(name, move |event| {
-            if event.type_() == "click" {
-                request_fullscreen(player);
-            } else if document().fullscreen_element().is_none() {
-                // The browser's own key leaves only the full screen.
-                set_presenting(player, false);
-            }
-        });
-        on_cleanup(move || listener.remove());
-    }
+    let _ = use_event_listener(window(), ev::click, move |_| _ = request_fullscreen(player));
+    // The browser's own key leaves only the full screen.
+    let _ = use_event_listener(document(), ev::fullscreenchange, move |_| {
+        if document().fullscreen_element().is_none() {
+            set_presenting(player, false);
+        }
+    });
     move || {
         player.presenting.get().then(|| {
             view! {

@@ -1,9 +1,12 @@
 //! The share dialog: a link to the current moment, its length, and a button that copies it.
 
-use gloo_timers::callback::Timeout;
+use gloo_timers::future::TimeoutFuture;
 use leptos::html::Input;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 
+use crate::app::browser::clipboard;
+use crate::app::browser::url_options::base_url;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::dialog::{Dialog, checkbox};
 
@@ -36,14 +39,11 @@ pub(crate) fn ShareDialog(
         if let Some(field) = field.get() {
             field.select();
         }
-        let on_done = move |done| {
-            copied.set(Some(done));
-            Timeout::new(RESULT_SHOWN_MS, move || {
-                let _ = copied.try_set(None);
-            })
-            .forget();
-        };
-        crate::app::browser::clipboard::copy(link.get_untracked(), on_done);
+        spawn_local(async move {
+            copied.set(Some(clipboard::copy(link.get_untracked()).await));
+            TimeoutFuture::new(RESULT_SHOWN_MS).await;
+            copied.try_set(None);
+        });
     };
     let length = move || link.get().chars().count();
     view! {
@@ -88,7 +88,5 @@ pub(crate) fn ShareDialog(
 
 /// Returns the address of this page with these options and a session in its fragment.
 pub(crate) fn address(options: &str, link: &str) -> String {
-    let location = window().location();
-    let base = [location.origin(), location.pathname()].map(Result::unwrap_or_default).concat();
-    format!("{base}{options}#s={link}")
+    format!("{}{options}#s={link}", base_url())
 }

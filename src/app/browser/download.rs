@@ -4,9 +4,9 @@
 //! 64 MiB at once would block it for half a second.
 
 use bytes::Bytes;
+use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::JsFuture;
 
 use crate::view::query::files::portions;
 
@@ -26,7 +26,8 @@ pub(crate) async fn save(
         if !on_progress(done) {
             return;
         }
-        breathe().await;
+        // The browser handles other events meanwhile.
+        TimeoutFuture::new(0).await;
     }
     // This only joins portions that the browser has already: nothing is copied again.
     if let Ok(whole) = web_sys::Blob::new_with_blob_sequence(&parts) {
@@ -39,12 +40,6 @@ fn blob(pieces: &[Bytes]) -> Option<JsValue> {
     let parts: js_sys::Array =
         pieces.iter().map(|piece| js_sys::Uint8Array::from(&piece[..])).collect();
     Some(web_sys::Blob::new_with_u8_array_sequence(&parts).ok()?.into())
-}
-
-/// Lets the browser handle other events.
-async fn breathe() {
-    let turn = js_sys::Promise::new(&mut |go, _| _ = window().set_timeout_with_callback(&go));
-    let _ = JsFuture::from(turn).await;
 }
 
 fn click_download_link(name: &str, file: &web_sys::Blob) {

@@ -1,8 +1,11 @@
 //! Returns the focus to the stage after a click on a control with the mouse, so that the arrow keys and `.`
 //! step again. For keyboard users, the focus stays where it is.
 
+use leptos::ev;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
+use leptos_use_event_listener::use_event_listener;
+
+use super::dom::query;
 
 /// The places whose controls keep the focus: they are still in use.
 const IN_USE: &str = "dialog, [role=menu], details.popover[open], .start";
@@ -12,26 +15,20 @@ const CONTROLS: &str = "button, summary, a, select, [type=range], [type=checkbox
 /// Watches clicks on the whole page.
 pub(crate) fn watch() {
     let by_mouse = StoredValue::new(false);
-    let press = window_event_listener(leptos::ev::pointerdown, move |event| {
+    let _ = use_event_listener(window(), ev::pointerdown, move |event| {
         by_mouse.set_value(event.pointer_type() == "mouse");
     });
-    let key = window_event_listener(leptos::ev::keydown, move |_| by_mouse.set_value(false));
+    let _ = use_event_listener(window(), ev::keydown, move |_| by_mouse.set_value(false));
     // A list is open after the click, and done after the change.
-    let click = window_event_listener(leptos::ev::click, move |event| {
+    let _ = use_event_listener(window(), ev::click, move |event| {
         if by_mouse.get_value() && event.detail() > 0 && !is_focused("select") {
-            later();
+            return_focus();
         }
     });
-    let change = window_event_listener(leptos::ev::change, move |_| {
+    let _ = use_event_listener(window(), ev::change, move |_| {
         if by_mouse.get_value() {
-            later();
+            return_focus();
         }
-    });
-    on_cleanup(move || {
-        press.remove();
-        key.remove();
-        click.remove();
-        change.remove();
     });
 }
 
@@ -41,7 +38,7 @@ fn is_focused(selector: &str) -> bool {
 }
 
 /// Returns the focus once the page has reacted to the click: it may have opened or closed a panel.
-fn later() {
+fn return_focus() {
     request_animation_frame(|| {
         let Some(active) = document().active_element() else { return };
         if is_focused(CONTROLS) && active.closest(IN_USE).is_ok_and(|found| found.is_none()) {
@@ -52,8 +49,7 @@ fn later() {
 
 /// Puts the focus on the stage as a whole. The page does not scroll there.
 fn to_stage() {
-    let stage = document().get_element_by_id("stage");
-    if let Some(stage) = stage.and_then(|stage| stage.dyn_into::<web_sys::HtmlElement>().ok()) {
+    if let Some(stage) = query::<web_sys::HtmlElement>("#stage") {
         let options = web_sys::FocusOptions::new();
         options.set_prevent_scroll(true);
         let _ = stage.focus_with_options(&options);

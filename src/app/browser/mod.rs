@@ -1,9 +1,9 @@
-//! The browser's own facilities: address, clipboard, downloads, focus, theme.
+//! The browser's own facilities: address, clipboard, downloads, focus, screen size, theme.
 
 pub(crate) mod clipboard;
+pub(crate) mod dom;
 pub(crate) mod download;
-
 pub(crate) mod focus;
+pub(crate) mod screen;
 pub(crate) mod theme;
 pub(crate) mod url_options;
-pub(crate) mod visibility;

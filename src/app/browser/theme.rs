@@ -1,13 +1,19 @@
 //! The theme, light or dark: the system's choice, the host page's, or the user's.
 
+use std::fmt::{self, Display};
+use std::str::FromStr;
+
+use codee::string::FromToStringCodec;
 use leptos::prelude::*;
+use leptos_use_storage::use_local_storage;
 
 const KEY: &str = "windtunnel.theme";
 
 /// A choice of theme.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) enum Theme {
     /// The system's theme.
+    #[default]
     Auto,
     /// Dark.
     Dark,
@@ -16,24 +22,6 @@ pub(crate) enum Theme {
 }
 
 impl Theme {
-    /// Returns the choice with this name.
-    pub(crate) fn parse(name: &str) -> Self {
-        match name {
-            "dark" => Self::Dark,
-            "light" => Self::Light,
-            _ => Self::Auto,
-        }
-    }
-
-    /// Returns its name.
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            Self::Auto => "auto",
-            Self::Dark => "dark",
-            Self::Light => "light",
-        }
-    }
-
     /// Returns the next one, for a button that cycles through them.
     pub(crate) const fn next(self) -> Self {
         match self {
@@ -43,36 +31,43 @@ impl Theme {
         }
     }
 
-    /// Returns the host page's choice, else the stored one, else the system's.
-    pub(crate) fn initial(wish: Option<&str>) -> Self {
-        let stored = || storage()?.get_item(KEY).ok()?;
-        wish.map(str::to_owned).or_else(stored).map_or(Self::Auto, |name| Self::parse(&name))
-    }
-
     /// Applies it to the page.
-    pub(crate) fn show(self) {
+    fn apply(self) {
         let Some(root) = document().document_element() else { return };
         let _ = match self {
             Self::Auto => root.remove_attribute("data-theme"),
-            Self::Dark | Self::Light => root.set_attribute("data-theme", self.name()),
+            Self::Dark | Self::Light => root.set_attribute("data-theme", &self.to_string()),
         };
     }
+}
 
-    /// Stores it, if that is possible.
-    pub(crate) fn remember(self) {
-        if let Some(storage) = storage() {
-            let _ = storage.set_item(KEY, self.name());
-        }
+impl Display for Theme {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Auto => "auto",
+            Self::Dark => "dark",
+            Self::Light => "light",
+        })
     }
 }
 
-/// Returns the local storage. It fails in sandboxed frames; the page works without it.
-pub(crate) fn storage() -> Option<web_sys::Storage> {
-    window().local_storage().ok()?
+impl FromStr for Theme {
+    type Err = ();
+
+    fn from_str(name: &str) -> Result<Self, ()> {
+        [Self::Auto, Self::Dark, Self::Light]
+            .into_iter()
+            .find(|theme| theme.to_string() == name)
+            .ok_or(())
+    }
 }
 
-/// Returns whether the system asks for less motion.
-pub(crate) fn prefers_reduced_motion() -> bool {
-    let query = window().match_media("(prefers-reduced-motion: reduce)");
-    query.ok().flatten().is_some_and(|query| query.matches())
+/// Returns the theme of the page: at first the host page's choice, else the stored one. Only later changes,
+/// which are the user's, are stored.
+pub(crate) fn use_theme(of_host: Option<Theme>) -> RwSignal<Theme> {
+    let (stored, store, _) = use_local_storage::<Theme, FromToStringCodec>(KEY);
+    let theme = RwSignal::new(of_host.unwrap_or(stored.get_untracked()));
+    Effect::new(move || theme.get().apply());
+    Effect::watch(move || theme.get(), move |theme, _, _| store.set(*theme), false);
+    theme
 }

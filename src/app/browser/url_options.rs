@@ -3,18 +3,21 @@
 //! that drop fragments).
 
 use leptos::prelude::window;
+use web_sys::PerformanceNavigation;
+
+use super::theme::Theme;
 
 /// The options of this page view.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct UrlOptions {
-    /// True if only stage, caption and transport are shown, for a frame in another page.
+    /// True if only stage, caption and playback bar are shown, for a frame in another page.
     pub(crate) embed: bool,
     /// True if it opens in the mode for talks.
     pub(crate) present: bool,
     /// True if failed conditions of a lesson are shown, for its author.
     pub(crate) author: bool,
     /// The theme that the host page wants.
-    pub(crate) theme: Option<String>,
+    pub(crate) theme: Option<Theme>,
     /// True if motion is reduced whatever the system prefers.
     pub(crate) reduce_motion: bool,
     /// The name of the requested scene.
@@ -45,7 +48,7 @@ impl UrlOptions {
             embed: get("embed").is_some_and(|value| value != "0"),
             present: get("present").is_some_and(|value| value != "0"),
             author: get("author").is_some(),
-            theme: get("theme").filter(|theme| ["dark", "light", "auto"].contains(&theme.as_str())),
+            theme: get("theme").and_then(|theme| theme.parse().ok()),
             reduce_motion: get("motion").is_some_and(|value| value == "reduce"),
             scene: get("scene"),
             lesson: get("lesson").filter(|name| !name.is_empty()),
@@ -56,8 +59,22 @@ impl UrlOptions {
 }
 
 /// Returns whether the mode for talks was on before the page was reloaded; none if it was not changed.
-pub(crate) fn presented() -> Option<bool> {
+pub(crate) fn was_presenting() -> Option<bool> {
     window().history().ok()?.state().ok()?.as_bool()
+}
+
+/// Returns the address of this page without its options.
+pub(crate) fn base_url() -> String {
+    let location = window().location();
+    [location.origin(), location.pathname()].map(Result::unwrap_or_default).concat()
+}
+
+/// Returns whether this page was reloaded or returned to.
+pub(crate) fn is_revisit() -> bool {
+    matches!(
+        window().performance().map(|of| of.navigation().type_()),
+        Some(PerformanceNavigation::TYPE_RELOAD | PerformanceNavigation::TYPE_BACK_FORWARD)
+    )
 }
 
 /// Returns whether this page is shown in a frame of another one.

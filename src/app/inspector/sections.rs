@@ -1,6 +1,7 @@
 //! The sections of the inspector: facts, tables, logs, code, reasons.
 
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 
 use crate::view::model::{Fact, Reason, Row, Section, StripCell, StripState};
 use crate::view::{Entity, Token};
@@ -8,6 +9,7 @@ use crate::view::{Entity, Token};
 use super::entries::entries;
 use super::raft_log::raft_log;
 use crate::app::actions::command_link::with_command_links;
+use crate::app::browser::clipboard;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
@@ -201,5 +203,6 @@ fn value(player: PlayerHandle, text: String, entity: Option<Entity>) -> AnyView 
 
 /// Copies a text to the clipboard, if the page may.
 fn copy(text: &str) {
-    crate::app::browser::clipboard::copy(text.to_owned(), |_| {});
+    let copying = clipboard::copy(text.to_owned());
+    spawn_local(async { _ = copying.await });
 }

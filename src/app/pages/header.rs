@@ -8,7 +8,6 @@ use crate::app::browser::theme::Theme;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::panels::Panels;
 use crate::app::widgets::icon::Icon;
-use crate::view::PlayerCommand;
 
 /// The name, the scene, and the buttons for the whole page.
 #[component]
@@ -21,10 +20,7 @@ pub(crate) fn Header(
     let player = expect_context::<PlayerHandle>();
     let title = player.scene().map_or("Custom clusters", |scene| scene.title);
     let reduced = player.reduced_motion;
-    let toggle_motion = move |_| {
-        reduced.update(|reduced| *reduced = !*reduced);
-        player.dispatch(PlayerCommand::SetReducedMotion(reduced.get_untracked()));
-    };
+    let toggle_motion = move |_| player.set_reduced_motion(!reduced.get_untracked());
     view! {
         <header class="header">
             <Brand/>
@@ -107,21 +103,15 @@ pub(crate) fn ThemeButton(
     /// The current theme.
     theme: RwSignal<Theme>,
 ) -> impl IntoView {
-    let next_theme = move |_| {
-        let next = theme.get_untracked().next();
-        theme.set(next);
-        next.show();
-        next.remember();
-    };
     view! {
         <button
             type="button"
             class="btn ghost theme"
-            aria-label=move || format!("Theme: {}. Change it.", theme.get().name())
-            on:click=next_theme
+            aria-label=move || format!("Theme: {}. Change it.", theme.get())
+            on:click=move |_| theme.update(|theme| *theme = theme.next())
         >
             {Icon::Theme.view()}
-            <span class="wide-word">{move || theme.get().name()}</span>
+            <span class="wide-word">{move || theme.get().to_string()}</span>
         </button>
     }
 }

@@ -15,7 +15,7 @@ pub(crate) fn HelpDialog(
     #[prop(optional)]
     characters: Option<RwSignal<bool>>,
 ) -> impl IntoView {
-    // The list is in the page's HTML: that is smaller than code which creates it.
+    // The list is plain prose, so it is written in the page's HTML.
     let place = NodeRef::<Div>::new();
     Effect::new(move |_| {
         if let Some((place, list)) = place.get().zip(document().get_element_by_id("simplified")) {

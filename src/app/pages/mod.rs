@@ -4,6 +4,7 @@ pub(crate) mod demonstrations;
 pub(crate) mod header;
 pub(crate) mod help;
 pub(crate) mod lesson;
+pub(crate) mod lesson_cards;
 pub(crate) mod sandbox;
 pub(crate) mod scene_menu;
 pub(crate) mod shell;

@@ -1,10 +1,10 @@
 //! The sandbox: a scene to try anything in, with all panels.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use super::header::Header;
 use super::lesson::NodeRefs;
+use crate::app::browser::dom::closest;
 use crate::app::browser::theme::Theme;
 use crate::app::inspector::Inspector;
 use crate::app::panels::caption::Caption;
@@ -30,8 +30,6 @@ pub(crate) fn Sandbox(
     panels: Panels,
     /// Its elements.
     nodes: NodeRefs,
-    /// True if the console's output is open.
-    console: RwSignal<bool>,
     /// An error of the page itself.
     error: RwSignal<Option<String>>,
 ) -> impl IntoView {
@@ -61,13 +59,9 @@ pub(crate) fn Sandbox(
     // that does not have the thing.
     let from_above = RwSignal::new(false);
     let pressed = move |event: web_sys::MouseEvent| {
-        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+        let thing = closest(&event, ".stage__svg [data-entity]");
         // Publishing with an application's button is no wish to see details.
-        let thing = target.and_then(|target| {
-            let button = target.closest("[data-press]").ok()?;
-            target.closest(".stage__svg [data-entity]").ok()?.filter(|_| button.is_none())
-        });
-        if thing.is_none() {
+        if thing.is_none() || closest(&event, "[data-press]").is_some() {
             return;
         }
         let middle = document().document_element().map_or(0, |page| page.client_height() / 2);
@@ -119,7 +113,7 @@ pub(crate) fn Sandbox(
                     }
                 })}
         </main>
-        {(!embed).then(|| view! { <footer class="footer"><Console input=nodes.console open=console/></footer> })}
+        {(!embed).then(|| view! { <footer class="footer"><Console input=nodes.console open=panels.console/></footer> })}
     }
 }
 

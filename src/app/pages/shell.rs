@@ -1,6 +1,9 @@
 //! The choice of the page: the start page, a lesson or the sandbox; and the keys that work everywhere.
 
+use leptos::ev;
 use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
+use leptos_use_media_query::use_media_query;
 use wasm_bindgen::JsCast;
 
 use crate::lesson::link::Link;
@@ -8,61 +11,73 @@ use crate::view::PlayerCommand;
 
 use super::help::HelpDialog;
 use super::lesson::{LessonPage, NodeRefs, go_to_next_lesson, go_to_previous_demo};
+use super::lesson_cards::LessonsDialog;
 use super::sandbox::Sandbox;
 use super::start::Start;
 use crate::app::actions::faults;
 use crate::app::actions::present;
 use crate::app::actions::share::ShareDialog;
+use crate::app::browser::dom::query;
 use crate::app::browser::focus;
-use crate::app::browser::theme::{Theme, prefers_reduced_motion};
-use crate::app::browser::url_options::{UrlOptions, is_framed};
+use crate::app::browser::screen::Screen;
+use crate::app::browser::theme::{Theme, use_theme};
+use crate::app::browser::url_options::{UrlOptions, is_framed, is_revisit};
 use crate::app::state::autosave;
-use crate::app::state::catalog::{self, LessonsDialog};
+use crate::app::state::catalog;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::keys::{KeyAction, Panel, action_of};
+use crate::app::state::language::CodeLanguage;
 use crate::app::state::overlays::Overlays;
-use crate::app::state::panels::Panels;
-use crate::app::state::viewport::is_narrow;
+use crate::app::state::panels::{OpenPanels, Panels};
+use crate::app::state::progress::ProgressStore;
+use crate::app::state::session::SessionStore;
 
 /// The whole page.
 #[component]
 pub(crate) fn Shell() -> impl IntoView {
     let options = UrlOptions::read();
-    let theme = Theme::initial(options.theme.as_deref());
-    theme.show();
-    let reduced = options.reduce_motion || prefers_reduced_motion();
-    match PlayerHandle::new(&options, reduced) {
-        Ok(player) => {
-            let theme = RwSignal::new(theme);
-            // A page in a frame always shows a scene, not the start page.
-            if options.is_start() && !is_framed() {
-                view! { <Start player=player theme=theme/> }.into_any()
-            } else {
-                view! { <Page player=player options=options theme=theme/> }.into_any()
-            }
+    let theme = use_theme(options.theme);
+    // In a frame, the host page chooses what is shown.
+    let sessions = (!is_framed()).then(SessionStore::new);
+    let saved = sessions.and_then(|store| store.to_restore(&options, is_revisit()));
+    let player = match PlayerHandle::new(&options, saved.as_ref()) {
+        Ok(player) => player,
+        Err(error) => {
+            let text = format!("The scene cannot be shown: {error}.");
+            return view! { <p class="broken" role="alert">{text}</p> }.into_any();
         }
-        Err(error) => view! {
-            <p class="broken" role="alert">{format!("The scene cannot be shown: {error}.")}</p>
+    };
+    provide_context(player);
+    provide_context(Screen::new());
+    provide_context(CodeLanguage::new());
+    provide_context(ProgressStore::new());
+    let prefers_less_motion = use_media_query("(prefers-reduced-motion: reduce)");
+    Effect::new(move || {
+        if prefers_less_motion.get() {
+            player.set_reduced_motion(true);
         }
-        .into_any(),
+    });
+    if options.is_start() && !is_framed() {
+        let can_resume = sessions.is_some_and(SessionStore::has_last);
+        return view! { <Start theme can_resume/> }.into_any();
     }
+    let open = saved.map_or_else(OpenPanels::default, |saved| saved.panels);
+    let panels = Panels::new(open, player.console_open);
+    if let Some(store) = sessions {
+        autosave::session(player, panels, store);
+    }
+    view! { <Page options theme panels/> }.into_any()
 }
 
+/// A lesson or the sandbox.
 #[component]
-fn Page(player: PlayerHandle, options: UrlOptions, theme: RwSignal<Theme>) -> impl IntoView {
-    provide_context(player);
+fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let screen = expect_context::<Screen>();
     let overlays = Overlays::new();
     provide_context(overlays);
     let (embed, author) = (options.embed, options.author);
-    let closed = || RwSignal::new(false);
-    let panels = Panels {
-        left: closed(),
-        right: closed(),
-        diagram: closed(),
-        help: closed(),
-        share: closed(),
-        lessons: closed(),
-    };
+
     // A link that was made in a lesson leads back into it, once its file is loaded.
     let link = options.state.as_deref().and_then(|text| Link::decode(text).ok());
     let link = link.filter(|link| link.lesson.is_some());
@@ -73,22 +88,30 @@ fn Page(player: PlayerHandle, options: UrlOptions, theme: RwSignal<Theme>) -> im
     let error = RwSignal::new(None::<String>);
     if let Some(name) = lesson {
         let file = if name.ends_with(".md") { name } else { format!("{name}.md") };
+        let saved = autosave::lesson(player);
+        let progress = expect_context::<ProgressStore>().progress.get_untracked();
         leptos::task::spawn_local(async move {
-            error.set(catalog::begin(player, &file, link).await.err());
+            let opened = catalog::lesson(&file).await.and_then(|lesson| {
+                let progress = progress.of(lesson.order);
+                player
+                    .open_lesson(lesson, saved, link, progress)
+                    .map_err(|why| format!("{file}: {why}."))
+            });
+            error.set(opened.err());
             loading.set(false);
         });
     }
     let characters = RwSignal::new(true);
-    let console_open = player.console_open;
+
     let nodes =
         NodeRefs { stage: NodeRef::new(), diagram: NodeRef::new(), console: NodeRef::new() };
     crate::app::state::viewport::watch(player, nodes.stage, nodes.diagram);
     focus::watch();
-    autosave::watch(player, panels, console_open);
+
     // On a small screen, the effect of an action should be in view, and so should what was selected.
     Effect::new(move |_| {
         let opened = overlays.form.with(Option::is_some) || panels.right.get();
-        if opened && is_narrow() && !player.presenting.get_untracked() {
+        if opened && screen.is_narrow() && !player.presenting.get_untracked() {
             panels.left.set(false);
         }
     });
@@ -131,7 +154,7 @@ fn Page(player: PlayerHandle, options: UrlOptions, theme: RwSignal<Theme>) -> im
             KeyAction::Help => panels.help.update(|open| *open = !*open),
             KeyAction::Console => {
                 // In a talk, it is hidden until then.
-                console_open.set(true);
+                panels.console.set(true);
                 player.prompt.set(Some(String::new()));
             }
             KeyAction::Present => present::toggle(player),
@@ -140,7 +163,7 @@ fn Page(player: PlayerHandle, options: UrlOptions, theme: RwSignal<Theme>) -> im
                     Panel::Text => panels.left,
                     Panel::Inspector => panels.right,
                     Panel::Diagram => panels.diagram,
-                    Panel::Console => console_open,
+                    Panel::Console => panels.console,
                 };
                 open.update(|open| *open = !*open);
             }
@@ -159,17 +182,15 @@ fn Page(player: PlayerHandle, options: UrlOptions, theme: RwSignal<Theme>) -> im
         present::request_fullscreen(player);
         event.prevent_default();
     };
-    let handle = window_event_listener(leptos::ev::keydown, on_key);
-    on_cleanup(move || handle.remove());
+    let _ = use_event_listener(window(), ev::keydown, on_key);
     view! {
         <div class="page" class:embed=embed class:in-lesson=move || in_lesson.get() class:present=player.presenting>
             <a class="skip" href="#stage">"Skip to the play area"</a>
             {move || {
-                let console = console_open;
                 if in_lesson.get() {
-                    view! { <LessonPage embed author theme panels nodes console error/> }.into_any()
+                    view! { <LessonPage embed author theme panels nodes error/> }.into_any()
                 } else {
-                    view! { <Sandbox embed theme panels nodes console error/> }.into_any()
+                    view! { <Sandbox embed theme panels nodes error/> }.into_any()
                 }
             }}
             {(!embed)
@@ -207,8 +228,7 @@ fn is_typing(target: &web_sys::Element, key: &str) -> bool {
 }
 
 fn focus_first_action() {
-    let button = document().query_selector(".insp__actions button").ok().flatten();
-    if let Some(button) = button.and_then(|b| b.dyn_into::<web_sys::HtmlElement>().ok()) {
+    if let Some(button) = query::<web_sys::HtmlElement>(".insp__actions button") {
         let _ = button.focus();
     }
 }

@@ -10,25 +10,25 @@ use crate::world::scenes::{self, Scene};
 use super::demonstrations::Demonstrations;
 use super::header::{Brand, ThemeButton};
 use super::help::HelpDialog;
+use super::lesson_cards::{ContinueButton, LessonCards};
 use crate::app::actions::context_menu::ContextMenu;
 use crate::app::browser::theme::Theme;
 use crate::app::panels::caption::Caption;
 use crate::app::stage::Stage;
-use crate::app::state::catalog::{ContinueButton, LessonCards};
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
-use crate::app::state::session::Kept;
+
+use crate::app::browser::url_options::base_url;
 use crate::app::widgets::icon::Icon;
 
 /// The start page.
 #[component]
 pub(crate) fn Start(
-    /// The world of the first scene.
-    player: PlayerHandle,
+    /// True if there is a last session to continue.
+    can_resume: bool,
     /// The current theme.
     theme: RwSignal<Theme>,
 ) -> impl IntoView {
-    provide_context(player);
     // The live scene can be broken here, by the menu of its parts.
     provide_context(Overlays::new());
     // The browser looked for the part in the address before it was drawn.
@@ -68,7 +68,7 @@ pub(crate) fn Start(
                         <p class="hero__ways">
                             <ContinueButton/>
                             <a class="btn" href=scene_address(&scenes::ALL[0])>"Open the sandbox"</a>
-                            {Kept::is_any().then(|| view! { <a class="btn ghost" href="?resume">"Continue your last session"</a> })}
+                            {can_resume.then(|| view! { <a class="btn ghost" href="?resume">"Continue your last session"</a> })}
                         </p>
                         <p class="hero__note">
                             "Nothing to install. Nothing leaves your browser. Checked against nats-server 2.15.1."
@@ -182,8 +182,7 @@ fn scene_card(scene: &'static Scene) -> impl IntoView {
 
 /// Returns the HTML with which another page shows the first scene.
 fn embed_code() -> String {
-    let location = window().location();
-    let base = [location.origin(), location.pathname()].map(Result::unwrap_or_default).concat();
+    let base = base_url();
     format!(
         "<iframe src=\"{base}?embed=1\" title=\"NATS JetStream: one order\"\n        width=\"100%\" height=\"520\" loading=\"lazy\" \
          allow=\"fullscreen; clipboard-write\"></iframe>"

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
+use leptos::task::spawn_local;
 
 use crate::samples::{Code, Language, Note};
 use crate::view::Entity;
@@ -11,33 +12,36 @@ use crate::view::query::calls::Calls;
 
 use crate::app::browser::clipboard;
 use crate::app::state::handle::PlayerHandle;
-use crate::app::state::language::{language, remember};
+use crate::app::state::language::CodeLanguage;
 use crate::app::widgets::icon::Icon;
 
 /// Returns the list of languages. The choice applies to all code of the page.
-pub(crate) fn languages(player: PlayerHandle) -> impl IntoView {
-    let names = Language::ALL.map(|language| language.name().to_owned());
-    choice("Language", names.into(), player.language, remember)
+pub(crate) fn languages() -> impl IntoView {
+    let language = expect_context::<CodeLanguage>();
+    choice(
+        "Language",
+        Language::ALL.map(|of| (of, of.to_string())).into(),
+        language.current,
+        language.choose,
+    )
 }
 
-/// Returns a list to choose from. `then` gets the place of every new choice.
-fn choice(
+/// Returns a list of values with their names, to choose from.
+fn choice<T: Copy + PartialEq + Send + Sync + 'static>(
     label: &'static str,
-    names: Vec<String>,
-    chosen: RwSignal<usize>,
-    then: fn(usize),
+    values: Vec<(T, String)>,
+    chosen: Signal<T>,
+    choose: WriteSignal<T>,
 ) -> impl IntoView {
-    let option = |(n, name): (usize, &String)| {
-        view! { <option selected=move || chosen.get() == n>{name.clone()}</option> }
-    };
-    let options = names.iter().enumerate().map(option).collect_view();
-    let choose = move |event: leptos::ev::Event| {
+    let option = |(value, name): (T, String)| view! { <option selected=move || chosen.get() == value>{name}</option> };
+    let options = values.iter().cloned().map(option).collect_view();
+    let on_change = move |event| {
         let name = event_target_value(&event);
-        let place = names.iter().position(|own| *own == name).unwrap_or_default();
-        chosen.set(place);
-        then(place);
+        if let Some((value, _)) = values.iter().find(|(_, own)| *own == name) {
+            choose.set(*value);
+        }
     };
-    view! { <select aria-label=label on:change=choose>{options}</select> }
+    view! { <select aria-label=label on:change=on_change>{options}</select> }
 }
 
 /// The characters that fit on a line of the inspector.
@@ -46,28 +50,27 @@ const NARROW: usize = 40;
 pub(crate) const WIDE: usize = 54;
 
 /// Returns calls in the chosen language, in lines of this width, with forms of them that fail.
-pub(crate) fn listings(
-    player: PlayerHandle,
-    codes: Memo<Vec<Code>>,
-    width: usize,
-) -> impl IntoView {
-    move || codes.get().into_iter().map(|code| listing(player, code, width)).collect_view()
+pub(crate) fn listings(codes: Memo<Vec<Code>>, width: usize) -> impl IntoView {
+    move || codes.get().into_iter().map(|code| listing(code, width)).collect_view()
 }
 
-fn listing(player: PlayerHandle, code: Code, width: usize) -> impl IntoView {
+fn listing(code: Code, width: usize) -> impl IntoView {
+    let language = expect_context::<CodeLanguage>().current;
     let copied = RwSignal::new(false);
     let code = Arc::new(code);
     let (text, program) = (Arc::clone(&code), Arc::clone(&code));
     let copy = move |_| {
-        let program = program.program(language(player.language.get_untracked()));
-        clipboard::copy(program, move |done| copied.set(done));
+        let program = program.program(language.get_untracked());
+        spawn_local(async move {
+            copied.try_set(clipboard::copy(program).await);
+        });
     };
     let text = move || {
         copied.set(false);
-        text.text_within(language(player.language.get()), width)
+        text.text_within(language.get(), width)
     };
     let notes = move || {
-        let notes: Vec<_> = code.notes(language(player.language.get())).map(note).collect();
+        let notes: Vec<_> = code.notes(language.get()).map(note).collect();
         (!notes.is_empty()).then(|| {
             let title = match notes.len() {
                 1 => "Another form that you may have seen fails".to_owned(),
@@ -130,7 +133,7 @@ pub(crate) fn CodeSection() -> impl IntoView {
         calls.with(|calls| {
             let of_thing = calls.thing.iter().map(|code| code.title().to_owned());
             let last = calls.action.iter().map(|code| format!("Last: {}", code.title()));
-            of_thing.chain(last).collect::<Vec<_>>()
+            of_thing.chain(last).enumerate().collect::<Vec<_>>()
         })
     });
     let shown = Memo::new(move |_| {
@@ -145,10 +148,10 @@ pub(crate) fn CodeSection() -> impl IntoView {
         <section class="calls" aria-label="Code" data-testid="calls">
             <div class="calls__head">
                 <h3 class="kick">"Code"</h3>
-                {languages(player)}
-                {move || choice("Call", names.get(), chosen, |_| {})}
+                {languages()}
+                {move || choice("Call", names.get(), chosen.into(), chosen.write_only())}
             </div>
-            {listings(player, shown, NARROW)}
+            {listings(shown, NARROW)}
         </section>
     }
 }

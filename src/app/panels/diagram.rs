@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use crate::view::base::format::rounded;
 use crate::view::model::{Diagram as Picture, FoldHead};
 use crate::view::shapes::{diagram, view_box};
 use crate::view::{Entity, PlayerCommand};
 
+use crate::app::browser::dom::{closest, entity_of};
 use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::svg::Drawing;
 
@@ -18,11 +18,7 @@ use crate::app::widgets::svg::Drawing;
 pub(crate) fn Diagram() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let picture = Memo::new(move |_| player.model.read().diagram.clone());
-    let hit = |event: &web_sys::Event| {
-        let target = event.target()?.dyn_into::<web_sys::Element>().ok()?;
-        let found = target.closest("[data-entity]").ok().flatten()?;
-        Entity::from_id(&found.get_attribute("data-entity")?)
-    };
+    let hit = |event: &web_sys::Event| entity_of(&closest(event, "[data-entity]")?);
     view! {
         <svg
             class="diagram__svg"

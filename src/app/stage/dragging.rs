@@ -8,6 +8,7 @@ use crate::view::Entity;
 use crate::view::model::{Point, Stage as Picture};
 
 use super::cut::{Line, place};
+use crate::app::browser::dom::entity_of;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
 
@@ -80,7 +81,7 @@ pub(super) fn end(
     let (x, y) = (event.client_x() as f32, event.client_y() as f32);
     let under = document().element_from_point(x, y);
     let under = under.and_then(|under| under.closest("[data-entity]").ok().flatten());
-    let to = under.and_then(|under| Entity::from_id(&under.get_attribute("data-entity")?));
+    let to = under.as_ref().and_then(entity_of);
     if let Some(form) = to.and_then(|to| player.copy_form(from, &stream_of(to))) {
         overlays.form.set(Some(form));
     }

@@ -1,8 +1,10 @@
 //! Files that are dragged over the page: the streams that accept them, and the drop.
 
+use leptos::ev;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
+use leptos_use_event_listener::use_event_listener;
 
+use crate::app::browser::dom::closest;
 use crate::app::state::handle::PlayerHandle;
 use crate::view::Entity;
 
@@ -27,12 +29,9 @@ impl Dropping {
             }
         };
         let dropped = move |event: web_sys::DragEvent| dropping.dropped(player, &event);
-        let listeners = [
-            window_event_listener(leptos::ev::dragover, moved),
-            window_event_listener(leptos::ev::dragleave, left),
-            window_event_listener(leptos::ev::drop, dropped),
-        ];
-        on_cleanup(move || listeners.into_iter().for_each(WindowListenerHandle::remove));
+        let _ = use_event_listener(window(), ev::dragover, moved);
+        let _ = use_event_listener(window(), ev::dragleave, left);
+        let _ = use_event_listener(window(), ev::drop, dropped);
         dropping
     }
 
@@ -80,6 +79,5 @@ fn has_files(data: &web_sys::DataTransfer) -> bool {
 
 /// Returns the id of the store under the pointer, if it accepts files.
 fn store_under(event: &web_sys::DragEvent) -> Option<String> {
-    let target = event.target()?.dyn_into::<web_sys::Element>().ok()?;
-    target.closest("[data-takes]").ok()??.get_attribute("data-entity")
+    closest(event, "[data-takes]")?.get_attribute("data-entity")
 }

@@ -3,6 +3,8 @@
 use leptos::prelude::document;
 use wasm_bindgen::JsCast;
 
+use crate::app::browser::dom::query;
+
 fn centre(element: &web_sys::Element) -> (f64, f64) {
     let rect = element.get_bounding_client_rect();
     (rect.x() + rect.width() / 2.0, rect.y() + rect.height() / 2.0)
@@ -44,8 +46,7 @@ pub(crate) fn neighbour(from: &web_sys::Element, key: &str) -> Option<String> {
 /// Puts the focus on a part.
 pub(crate) fn focus(id: &str) {
     let selector = format!(".stage__svg [data-stop][data-entity=\"{id}\"]");
-    let found = document().query_selector(&selector).ok().flatten();
-    if let Some(element) = found.and_then(|found| found.dyn_into::<web_sys::SvgElement>().ok()) {
+    if let Some(element) = query::<web_sys::SvgElement>(&selector) {
         let _ = element.focus();
     }
 }

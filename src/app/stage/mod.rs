@@ -14,7 +14,6 @@ pub(crate) mod live_region;
 pub(crate) mod play_area;
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use crate::view::base::format::px;
 use crate::view::model::{Rect, Stage as Picture};
@@ -22,9 +21,10 @@ use crate::view::shapes::{background, motion, topology, view_box};
 use crate::view::{Entity, PlayerCommand};
 
 use super::actions::link_sliders::StageLinkSliders;
+use super::browser::dom::{closest, entity_of};
+use super::browser::screen::Screen;
 use super::state::handle::PlayerHandle;
 use super::state::overlays::Overlays;
-use super::state::viewport::is_narrow;
 use super::widgets::svg::Drawing;
 use dropping::Dropping;
 
@@ -34,6 +34,7 @@ pub(crate) fn Stage(
     /// True if files can be dropped here, because there is an inspector that accepts them.
     files: bool,
 ) -> impl IntoView {
+    let screen = expect_context::<Screen>();
     let player = expect_context::<PlayerHandle>();
     let dropping = files.then(|| Dropping::watch(player));
     let over = move || dropping.map_or_else(String::new, |dropping| dropping.over.get());
@@ -46,13 +47,11 @@ pub(crate) fn Stage(
     let cut = StoredValue::new(false);
     let pressed: dragging::Pressed = StoredValue::new(None);
     let hit = |event: &web_sys::Event| {
-        let target = event.target()?.dyn_into::<web_sys::Element>().ok()?;
-        let found = target.closest("[data-entity]").ok().flatten()?;
-        Some((Entity::from_id(&found.get_attribute("data-entity")?)?, found))
+        let found = closest(event, "[data-entity]")?;
+        Some((entity_of(&found)?, found))
     };
     let press = move |event: &web_sys::Event| {
-        let target = event.target()?.dyn_into::<web_sys::Element>().ok()?;
-        let button = target.closest("[data-press],[data-switch],[data-fold]").ok().flatten()?;
+        let button = closest(event, "[data-press],[data-switch],[data-fold]")?;
         if let Some(cluster) = button.get_attribute("data-fold") {
             return Some(PlayerCommand::Fold(cluster.parse().ok()?));
         }
@@ -72,7 +71,7 @@ pub(crate) fn Stage(
         if let Some(command) = press(&event) {
             return player.dispatch(command);
         }
-        if is_vacant(&event) {
+        if closest(&event, "[data-vacant]").is_some() {
             let at = picture.with_untracked(|picture| cluster_at(&event, picture));
             let place = at.unwrap_or(Entity::Cluster(0));
             let create = player.menu_actions(&place).into_iter().next();
@@ -91,7 +90,7 @@ pub(crate) fn Stage(
             return open_menu(&event);
         }
         // A click on a console puts the cursor there; elsewhere, letters are shortcuts.
-        if found.is_some_and(|found| player.is_console_client(&found)) && !is_narrow() {
+        if found.is_some_and(|found| player.is_console_client(&found)) && !screen.is_narrow() {
             player.prompt.set(Some(String::new()));
         }
     };
@@ -153,10 +152,10 @@ pub(crate) fn Stage(
                 });
             }
             on:pointermove=move |event| {
-                picture.with_untracked(|picture| {
-                    cut::on_move(&event, line, picture);
-                    dragging::on_move(player, &event, pressed, line, cut, picture);
-                });
+                // Not `with`: a drag changes the world, and with it the picture.
+                let picture = picture.get_untracked();
+                cut::on_move(&event, line, &picture);
+                dragging::on_move(player, &event, pressed, line, cut, &picture);
             }
             on:pointerup=move |event| {
                 let copied = pressed.get_value();
@@ -200,12 +199,6 @@ pub(crate) fn Stage(
             <StageLinkSliders/>
         </svg>
     }
-}
-
-/// Returns whether the place for a new stream was hit.
-fn is_vacant(event: &web_sys::Event) -> bool {
-    let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-    target.is_some_and(|target| target.closest("[data-vacant]").ok().flatten().is_some())
 }
 
 /// Returns the cluster in which the pointer is.

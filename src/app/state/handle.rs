@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use gloo_timers::callback::Timeout;
+use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 
 use crate::client::object::File;
 use crate::client::{Client, OpId};
@@ -17,14 +18,14 @@ use crate::view::actions::run_until;
 use crate::view::actions::table::{self, MenuAction};
 use crate::view::query::calls::{Calls, calls};
 use crate::view::query::files::{self, FilePanel};
-use crate::view::{Entity, Player, PlayerCommand, ViewModel};
+use crate::view::{Entity, Player, PlayerCommand, SavedLesson, ViewModel};
 use crate::world::scenes::{self, Scene};
 use crate::world::{Input, Topology, TopologyError, World};
 
 use super::initial_world::{InitialWorld, show_differences};
-use super::progress::{self, Progress};
-use super::session::Kept;
-use crate::app::browser::url_options::{UrlOptions, presented};
+use super::progress::LessonProgress;
+use super::session::SavedSession;
+use crate::app::browser::url_options::{UrlOptions, is_revisit, was_presenting};
 
 /// The pause between two slices of background work, in milliseconds, so that the page stays responsive.
 const PREPARE_EVERY_MS: u32 = 25;
@@ -43,8 +44,6 @@ struct Engine {
     looping: bool,
     /// True while it works ahead because nothing moves.
     preparing: bool,
-    /// The panels that were open in the session that is being restored.
-    panels: String,
 }
 
 /// A handle to the engine, for every component.
@@ -56,8 +55,6 @@ pub(crate) struct PlayerHandle {
     pub(crate) console_version: RwSignal<u64>,
     /// True if motion is reduced.
     pub(crate) reduced_motion: RwSignal<bool>,
-    /// The place of the language of all code in [`crate::samples::Language::ALL`].
-    pub(crate) language: RwSignal<usize>,
     /// True in the mode for talks.
     pub(crate) presenting: RwSignal<bool>,
     /// True if that mode has asked for the full screen.
@@ -72,19 +69,23 @@ pub(crate) struct PlayerHandle {
 }
 
 impl PlayerHandle {
-    /// Opens the scene or session in the page's address.
-    pub(crate) fn new(options: &UrlOptions, reduced_motion: bool) -> Result<Self, TopologyError> {
-        let InitialWorld { mut player, scene, panels } = InitialWorld::new(options)?;
+    /// Opens a saved session, or else the scene or session in the page's address.
+    pub(crate) fn new(
+        options: &UrlOptions,
+        saved: Option<&SavedSession>,
+    ) -> Result<Self, TopologyError> {
+        let InitialWorld { mut player, scene } = InitialWorld::new(options, saved)?;
+        let reduced_motion = options.reduce_motion;
         player.command(PlayerCommand::SetReducedMotion(reduced_motion));
         let model = RwSignal::new(Arc::new(player.view_model()));
         let (last_ms, looping, preparing) = (None, false, false);
-        let engine = Engine { scene, player, last_ms, looping, preparing, panels };
+        let engine = Engine { scene, player, last_ms, looping, preparing };
         Ok(Self {
             model,
             console_version: RwSignal::new(0),
             reduced_motion: RwSignal::new(reduced_motion),
-            language: RwSignal::new(super::language::remembered()),
-            presenting: RwSignal::new(presented().unwrap_or(options.present)),
+
+            presenting: RwSignal::new(was_presenting().unwrap_or(options.present)),
             asked_for_fullscreen: RwSignal::new(false),
             prompt: RwSignal::new(None),
             console_open: RwSignal::new(false),
@@ -101,40 +102,49 @@ impl PlayerHandle {
         })
     }
 
-    /// Begins a lesson at the step the learner has reached, in place of the current world.
-    pub(crate) fn begin_lesson(self, lesson: Arc<Lesson>) -> Result<(), TopologyError> {
+    /// Opens a lesson in place of the current world: as this tab has saved it, else at the place of a shared
+    /// session, else at the step that the learner has reached.
+    pub(crate) fn open_lesson(
+        self,
+        lesson: Lesson,
+        saved: Option<SavedLesson>,
+        link: Option<Link>,
+        progress: Option<LessonProgress>,
+    ) -> Result<(), TopologyError> {
         let scene = SceneRef::Own(Box::new(lesson.beginning()?));
-        let step = match progress::progress(lesson.order) {
-            Some(Progress::Step(step, of)) if of == lesson.steps.len() => step.saturating_sub(1),
-            _ => 0,
-        };
-        self.show_lesson(scene, Player::for_lesson_at(lesson, step)?);
+        let lesson = Arc::new(lesson);
+        // A link to a finished lesson leads to its beginning.
+        let continues = is_revisit() || matches!(progress, Some(LessonProgress::Reached { .. }));
+        if let Some(player) =
+            saved.filter(|_| continues).and_then(|saved| Player::reopen(&lesson, &saved))
+        {
+            self.replace_player(scene, player);
+        } else if let Some(link) = link {
+            self.resume_lesson(lesson, scene, &link)?;
+        } else {
+            let step = match progress {
+                Some(LessonProgress::Reached { step, of }) if of == lesson.steps.len() => {
+                    step.saturating_sub(1)
+                }
+                _ => 0,
+            };
+            self.replace_player(scene, Player::for_lesson_at(lesson, step)?);
+        }
         Ok(())
     }
 
-    /// Returns to a lesson as it was before the page was reloaded. False if it was not shown then.
-    pub(crate) fn reopen_lesson(self, lesson: &Arc<Lesson>) -> bool {
-        let player =
-            progress::kept_state(lesson.order).and_then(|state| Player::reopen(lesson, &state));
-        let Some((player, beginning)) = player.zip(lesson.beginning().ok()) else { return false };
-        self.show_lesson(SceneRef::Own(Box::new(beginning)), player);
-        true
-    }
-
-    /// Stores the state of the lesson for a reload.
-    pub(crate) fn keep_lesson(self, key: &str) {
-        if let Some(state) = self.engine.with_value(|engine| engine.player.lesson_state()) {
-            progress::keep_state(key, &state);
-        }
+    /// Returns the state of the lesson for a reload; none outside lessons.
+    pub(crate) fn save_lesson(self) -> Option<SavedLesson> {
+        self.engine.with_value(|engine| engine.player.save_lesson())
     }
 
     /// Resumes the lesson of a shared session, at its place or beside it.
-    pub(crate) fn resume_lesson(
+    fn resume_lesson(
         self,
         lesson: Arc<Lesson>,
+        scene: SceneRef,
         link: &Link,
     ) -> Result<(), TopologyError> {
-        let scene = SceneRef::Own(Box::new(lesson.beginning()?));
         let Some(place) = &link.lesson else { return Ok(()) };
         if scene != link.scene {
             self.engine.update_value(|engine| {
@@ -149,11 +159,11 @@ impl PlayerHandle {
         }
         let mut player = Player::resume(lesson, place, &link.inputs(), link.position)?;
         show_differences(link, &mut player);
-        self.show_lesson(scene, player);
+        self.replace_player(scene, player);
         Ok(())
     }
 
-    fn show_lesson(self, scene: SceneRef, mut player: Player) {
+    fn replace_player(self, scene: SceneRef, mut player: Player) {
         player.command(PlayerCommand::SetReducedMotion(self.reduced_motion.get_untracked()));
         self.engine.update_value(|engine| {
             player.command(PlayerCommand::SetHints(engine.player.view.hints));
@@ -163,28 +173,22 @@ impl PlayerHandle {
         self.refresh();
     }
 
-    /// Returns the panels that were open in the session that this browser kept: a `1` for each.
-    pub(crate) fn kept_panels(self) -> String {
-        self.engine.with_value(|engine| engine.panels.clone())
-    }
-
-    /// Returns the session for this browser, with everything that follows this moment. A lesson is kept by
-    /// itself.
-    pub(crate) fn session(self, panels: String) -> Option<Kept> {
+    /// Returns the session as a link with everything that follows this moment, and the position of this
+    /// moment. None in a lesson, which is saved by itself.
+    pub(crate) fn session(self) -> Option<(Link, u64)> {
         self.engine.with_value(|engine| {
             let (player, timeline) = (&engine.player, &engine.player.playback.timeline);
             if player.playback.lesson.play().is_some() || player.is_restoring() {
                 return None;
             }
-            let (link, position) = match player.playback.left_script() {
+            Some(match player.playback.left_script() {
                 // After a reload, a talk goes on.
                 Some((inputs, left)) => {
                     let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
                     (Link::up_to(engine.scene.clone(), inputs, end), left)
                 }
                 None => (engine.link(timeline.history.head()), timeline.world().position()),
-            };
-            Some(Kept { link, position, panels, selection: player.view.selection.clone() })
+            })
         })
     }
 
@@ -192,7 +196,7 @@ impl PlayerHandle {
     pub(crate) fn restart(self) {
         let link = self.engine.with_value(|engine| engine.link(engine.player.world()));
         if let Ok(world) = link.world() {
-            self.show_lesson(link.scene, Player::new(world));
+            self.replace_player(link.scene, Player::new(world));
         }
     }
 
@@ -236,6 +240,12 @@ impl PlayerHandle {
             engine.player.command(command);
         });
         self.refresh();
+    }
+
+    /// Reduces motion, or shows all of it again.
+    pub(crate) fn set_reduced_motion(self, reduced: bool) {
+        self.reduced_motion.set(reduced);
+        self.dispatch(PlayerCommand::SetReducedMotion(reduced));
     }
 
     /// Gives the world an input.
@@ -445,7 +455,10 @@ impl PlayerHandle {
             self.refresh();
         }
         if more {
-            Timeout::new(PREPARE_EVERY_MS, move || self.prepare(true)).forget();
+            spawn_local(async move {
+                TimeoutFuture::new(PREPARE_EVERY_MS).await;
+                self.prepare(true);
+            });
         }
     }
 

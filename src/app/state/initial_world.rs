@@ -5,7 +5,7 @@ use crate::view::query::files;
 use crate::view::{Player, is_talk};
 use crate::world::{TopologyError, World, scenes};
 
-use super::session::Kept;
+use super::session::SavedSession;
 use crate::app::browser::url_options::UrlOptions;
 
 /// A player at its first moment.
@@ -14,19 +14,19 @@ pub(crate) struct InitialWorld {
     pub(crate) player: Player,
     /// The scene in which it begins.
     pub(crate) scene: SceneRef,
-    /// The open panels of the session that this browser kept.
-    pub(crate) panels: String,
 }
 
 impl InitialWorld {
-    /// Opens the session that this browser kept, or the scene or session in the address.
-    pub(crate) fn new(options: &UrlOptions) -> Result<Self, TopologyError> {
-        let kept = Kept::find(options);
-        if let Some(initial) = kept.as_deref().and_then(|text| Self::restored(text, options)) {
+    /// Opens the session that this browser saved, or the scene or session in the address.
+    pub(crate) fn new(
+        options: &UrlOptions,
+        saved: Option<&SavedSession>,
+    ) -> Result<Self, TopologyError> {
+        if let Some(initial) = saved.and_then(|saved| Self::restored(saved, options)) {
             return Ok(initial);
         }
         let mut initial = Self::addressed(options)?;
-        if kept.is_some() {
+        if saved.is_some() {
             initial.player.tell("Your last session cannot be restored.".to_owned());
         }
         Ok(initial)
@@ -52,19 +52,19 @@ impl InitialWorld {
     fn named(name: &str) -> Result<Self, TopologyError> {
         let topology = scenes::named(name).unwrap_or_else(scenes::one_order);
         let player = Player::new(World::new(topology)?);
-        Ok(Self { player, scene: SceneRef::Named(name.to_owned()), panels: String::new() })
+        Ok(Self { player, scene: SceneRef::Named(name.to_owned()) })
     }
 
-    /// Opens the session that this browser kept, if its world still exists.
-    fn restored(text: &str, options: &UrlOptions) -> Option<Self> {
-        let Kept { link, position, panels, selection } = Kept::read(text)?;
+    /// Opens the session that this browser saved, if its world still exists.
+    fn restored(saved: &SavedSession, options: &UrlOptions) -> Option<Self> {
+        let link = saved.link()?;
         // After a reload, a talk is still one.
         let shared = options.state.as_deref().and_then(|text| Link::decode(text).ok());
         let talk = shared.is_some_and(|link| is_talk(&link.inputs(), link.position));
-        let mut player = Player::restore(&link, position, talk).ok()?;
-        player.view.selection = selection;
+        let mut player = Player::restore(&link, saved.position, talk).ok()?;
+        player.view.selection = saved.selection();
         show_missing_files(&link, &mut player);
-        Some(Self { player, scene: link.scene, panels })
+        Some(Self { player, scene: link.scene })
     }
 
     fn default_with(notice: String) -> Result<Self, TopologyError> {
@@ -79,7 +79,7 @@ fn shared(text: &str) -> Result<InitialWorld, LinkError> {
     let link = Link::decode(text)?;
     let mut player = Player::replay(link.world()?, &link.inputs(), Some(link.position));
     show_differences(&link, &mut player);
-    Ok(InitialWorld { player, scene: link.scene, panels: String::new() })
+    Ok(InitialWorld { player, scene: link.scene })
 }
 
 /// Shows a notice if a shared session differs from the original.

@@ -1,25 +1,28 @@
 //! The language of all code on the page, kept in the browser's local storage if there is one.
 
-use crate::samples::Language;
+use codee::string::FromToStringCodec;
+use leptos::prelude::*;
+use leptos_use_storage::{UseStorageOptions, use_local_storage_with_options};
 
-use crate::app::browser::theme::storage;
+use crate::samples::Language;
 
 const KEY: &str = "windtunnel.language";
 
-/// Returns the language at this place in [`Language::ALL`].
-pub(crate) fn language(place: usize) -> Language {
-    Language::ALL.get(place).copied().unwrap_or_default()
+/// The language that was chosen last, as a context.
+#[derive(Clone, Copy)]
+pub(crate) struct CodeLanguage {
+    /// The language.
+    pub(crate) current: Signal<Language>,
+    /// Changes and stores it.
+    pub(crate) choose: WriteSignal<Language>,
 }
 
-/// Returns the place of the language that was chosen last.
-pub(crate) fn remembered() -> usize {
-    let stored = storage().and_then(|storage| storage.get_item(KEY).ok()?);
-    stored.and_then(|name| Language::parse(&name)).unwrap_or_default() as usize
-}
-
-/// Stores the choice, if that is possible.
-pub(crate) fn remember(place: usize) {
-    if let Some(storage) = storage() {
-        let _ = storage.set_item(KEY, language(place).name());
+impl CodeLanguage {
+    /// Reads the stored choice. Other tabs and frames that are open already keep theirs.
+    pub(crate) fn new() -> Self {
+        let options = UseStorageOptions::default().listen_to_storage_changes(false);
+        let (current, choose, _) =
+            use_local_storage_with_options::<_, FromToStringCodec>(KEY, options);
+        Self { current, choose }
     }
 }

@@ -1,7 +1,6 @@
 //! The actions on the page that open something first: a menu, a form, or a cut over the stage.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use crate::console::Form;
 use crate::view::Entity;
@@ -9,6 +8,7 @@ use crate::view::actions::table::MenuAction;
 use crate::world::Input;
 
 use super::handle::PlayerHandle;
+use crate::app::browser::dom::query;
 
 /// The open menu and form, and the cut that is being drawn.
 #[derive(Clone, Copy)]
@@ -57,8 +57,7 @@ impl Overlays {
 
 /// Returns the focus to the stage.
 pub(crate) fn focus_stage() {
-    let stop = document().query_selector(".stage__svg [data-stop][tabindex=\"0\"]").ok().flatten();
-    if let Some(stop) = stop.and_then(|stop| stop.dyn_into::<web_sys::SvgElement>().ok()) {
+    if let Some(stop) = query::<web_sys::SvgElement>(".stage__svg [data-stop][tabindex=\"0\"]") {
         let _ = stop.focus();
     }
 }

@@ -1,109 +1,134 @@
-//! The learner's progress in each lesson, kept in the browser's local storage if there is one.
+//! The learner's progress in each lesson, kept as JSON in the browser's local storage if there is one.
 
-use leptos::prelude::window;
-use web_sys::PerformanceNavigation;
+use std::collections::BTreeMap;
 
-use crate::app::browser::theme::storage;
+use codee::string::{FromToStringCodec, JsonSerdeCodec};
+use leptos::prelude::*;
+use leptos_use_storage::{UseStorageOptions, use_local_storage, use_local_storage_with_options};
+use serde::{Deserialize, Serialize};
 
-const KEY: &str = "windtunnel.done";
-/// The beginning of the key of a lesson's state, in the storage of the browser's tab. The address follows.
-const HERE: &str = "windtunnel.lesson";
+use crate::lesson::index::LAST_LESSON;
 
-/// The highest number of a lesson; demonstrations have higher ones.
-const LESSONS: u32 = 100;
+const KEY: &str = "windtunnel.progress";
+/// The key under which earlier versions kept it: see [`Progress::from_old_format`].
+const OLD_KEY: &str = "windtunnel.done";
 
 /// The progress in a lesson.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Progress {
-    /// Reached this step, of this many.
-    Step(usize, usize),
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum LessonProgress {
+    /// Reached a step, counted from 1, of this many.
+    Reached { step: usize, of: usize },
     /// Finished.
     Done,
 }
 
-/// Returns the stored entries: `3` for a finished lesson, `4:2/5` for one that was left in its second step of
-/// five, with commas between them.
-fn all() -> Vec<String> {
-    let text = storage().and_then(|storage| storage.get_item(KEY).ok()?).unwrap_or_default();
-    text.split(',').filter(|entry| !entry.is_empty()).map(str::to_owned).collect()
+/// The progress in all lessons that were begun.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub(crate) struct Progress {
+    /// By the lessons' numbers.
+    pub(crate) lessons: BTreeMap<u32, LessonProgress>,
 }
 
-fn keep(entries: &[String]) {
-    if let Some(storage) = storage() {
-        let _ = storage.set_item(KEY, &entries.join(","));
+impl Progress {
+    /// Returns the progress in a lesson, if it was begun.
+    pub(crate) fn of(&self, order: u32) -> Option<LessonProgress> {
+        self.lessons.get(&order).copied()
+    }
+
+    /// Records the progress in a lesson, and returns whether it is new. It never goes back, and
+    /// demonstrations have none: they always begin at their beginning.
+    fn record(&mut self, order: u32, progress: LessonProgress) -> bool {
+        use LessonProgress::{Done, Reached};
+        let is_new = order <= LAST_LESSON
+            && match (self.of(order), progress) {
+                (Some(Done), _) => false,
+                (_, Done) => true,
+                (Some(Reached { step: before, .. }), Reached { step, .. }) => step > before,
+                (None, Reached { step, .. }) => step > 1,
+            };
+        if is_new {
+            self.lessons.insert(order, progress);
+        }
+        is_new
+    }
+
+    /// Reads `3,4:2/5`: lesson 3 is finished, and lesson 4 was left in its second step of five. Skips
+    /// invalid entries.
+    fn from_old_format(text: &str) -> Self {
+        let entry = |entry: &str| {
+            let Some((order, place)) = entry.split_once(':') else {
+                return Some((entry.parse().ok()?, LessonProgress::Done));
+            };
+            let (step, of) = place.split_once('/')?;
+            let (step, of) = (step.parse().ok()?, of.parse().ok()?);
+            Some((order.parse().ok()?, LessonProgress::Reached { step, of }))
+        };
+        Self { lessons: text.split(',').filter_map(entry).collect() }
     }
 }
 
-fn read(entry: &str) -> Option<(u32, Progress)> {
-    let Some((order, place)) = entry.split_once(':') else {
-        return Some((entry.parse().ok()?, Progress::Done));
-    };
-    let (step, of) = place.split_once('/')?;
-    Some((order.parse().ok()?, Progress::Step(step.parse().ok()?, of.parse().ok()?)))
+/// The stored progress, as a context. It follows other tabs and frames, so that none overwrites what
+/// another has recorded.
+#[derive(Clone, Copy)]
+pub(crate) struct ProgressStore {
+    /// The progress.
+    pub(crate) progress: Signal<Progress>,
+    store: WriteSignal<Progress>,
 }
 
-/// Returns the progress in a lesson that was begun.
-pub(crate) fn progress(order: u32) -> Option<Progress> {
-    let all = all();
-    let mut known = all.iter().filter_map(|entry| read(entry));
-    known.find(|(of, _)| *of == order).map(|(_, progress)| progress)
-}
-
-/// Stores the progress in a lesson; it never goes back. Demonstrations always begin at their beginning.
-pub(crate) fn remember(order: u32, progress: Progress) {
-    if order > LESSONS {
-        return;
+impl ProgressStore {
+    /// Reads the stored progress, or else what an earlier version has left.
+    pub(crate) fn new() -> Self {
+        let (old, ..) = use_local_storage::<String, FromToStringCodec>(OLD_KEY);
+        let old = Progress::from_old_format(&old.read_untracked());
+        let options = UseStorageOptions::default().initial_value(old);
+        let (progress, store, _) =
+            use_local_storage_with_options::<_, JsonSerdeCodec>(KEY, options);
+        Self { progress, store }
     }
-    let text = match (progress, self::progress(order)) {
-        (_, Some(Progress::Done)) => return,
-        (Progress::Step(step, _), Some(Progress::Step(before, _))) if step <= before => return,
-        // Every lesson begins with the first step, so it is not stored.
-        (Progress::Step(..=1, _), _) => return,
-        (Progress::Step(step, of), _) => format!("{order}:{step}/{of}"),
-        (Progress::Done, _) => order.to_string(),
-    };
-    let mut entries = all();
-    entries.retain(|entry| read(entry).is_some_and(|(of, _)| of != order));
-    entries.push(text);
-    keep(&entries);
-}
 
-/// Returns whether any progress is stored.
-pub(crate) fn is_any() -> bool {
-    !all().is_empty()
-}
+    /// Stores the progress in a lesson, if it is new.
+    pub(crate) fn record(self, order: u32, progress: LessonProgress) {
+        self.store.maybe_update(|all| all.record(order, progress));
+    }
 
-/// Clears the stored progress.
-pub(crate) fn forget() {
-    if let Some(storage) = storage() {
-        let _ = storage.remove_item(KEY);
+    /// Clears the progress in all lessons.
+    pub(crate) fn clear(self) {
+        self.store.set(Progress::default());
     }
 }
 
-/// Returns the key of the state of the lesson at this address. A shared session is in the fragment.
-pub(crate) fn key_here() -> String {
-    let location = window().location();
-    let shared = location.hash().ok().filter(|hash| hash.starts_with("#s=")).unwrap_or_default();
-    [HERE.to_owned(), location.search().unwrap_or_default(), shared].concat()
-}
+#[cfg(test)]
+mod tests {
+    use super::LessonProgress::{Done, Reached};
+    use super::*;
 
-/// Stores the state of a lesson.
-pub(crate) fn keep_state(key: &str, state: &str) {
-    if let Ok(Some(storage)) = window().session_storage() {
-        let _ = storage.set_item(key, state);
+    #[test]
+    fn progress_only_goes_forward() {
+        let mut progress = Progress::default();
+        assert!(!progress.record(2, Reached { step: 1, of: 5 }), "only opened");
+        assert!(progress.record(2, Reached { step: 3, of: 5 }));
+        assert!(!progress.record(2, Reached { step: 2, of: 5 }));
+        assert_eq!(progress.of(2), Some(Reached { step: 3, of: 5 }));
+        assert!(progress.record(2, Done));
+        assert!(!progress.record(2, Reached { step: 4, of: 5 }));
+        assert!(!progress.record(LAST_LESSON + 1, Done), "a demonstration");
+        assert_eq!(progress.lessons, [(2, Done)].into());
     }
-}
 
-/// Returns the stored state if this page was reloaded or returned to, or if the lesson was left in the
-/// middle. A link to a finished lesson leads to its beginning.
-pub(crate) fn kept_state(order: u32) -> Option<String> {
-    let goes_on = is_again() || matches!(progress(order), Some(Progress::Step(..)));
-    window().session_storage().ok()??.get_item(&key_here()).ok()?.filter(|_| goes_on)
-}
+    #[test]
+    fn the_stored_form_stays_the_same() {
+        let stored = r#"{"lessons":{"3":"done","4":{"reached":{"step":2,"of":5}}}}"#;
+        let progress = Progress { lessons: [(3, Done), (4, Reached { step: 2, of: 5 })].into() };
+        assert_eq!(serde_json::to_string(&progress).unwrap(), stored);
+        assert_eq!(serde_json::from_str::<Progress>(stored).unwrap(), progress);
+    }
 
-/// Returns whether this page was reloaded or returned to.
-pub(crate) fn is_again() -> bool {
-    let kind = window().performance().map(|of| of.navigation().type_());
-    kind == Some(PerformanceNavigation::TYPE_RELOAD)
-        || kind == Some(PerformanceNavigation::TYPE_BACK_FORWARD)
+    #[test]
+    fn what_earlier_versions_stored_is_taken_over() {
+        let progress = Progress::from_old_format("3,x,4:2/5,5:1,,6:/");
+        assert_eq!(progress.lessons, [(3, Done), (4, Reached { step: 2, of: 5 })].into());
+        assert_eq!(Progress::from_old_format(""), Progress::default());
+    }
 }

@@ -2,9 +2,8 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
+use leptos_use_resize_observer::use_resize_observer;
 use wasm_bindgen::JsValue;
-use wasm_bindgen::prelude::Closure;
 
 use crate::view::{LayoutHints, PlayerCommand};
 
@@ -19,31 +18,10 @@ const LARGEST: f64 = 1.45;
 /// The factors in a talk, on a screen of 1920 by 1080. The least makes the smallest text 18 px high.
 const TALK: (f64, f64) = (1.65, 2.6);
 
-/// The width from which the inspector is beside the stage; below it, it covers the text. The style sheet has
-/// the same value.
-const ROOMY: f64 = 1200.0;
-
-/// The greatest width of a phone, where panels are sheets over each other, as in the style sheets.
-const PHONE: f64 = 700.0;
-
-fn width() -> f64 {
-    window().inner_width().ok().and_then(|width| width.as_f64()).unwrap_or(ROOMY)
-}
-
-/// Returns whether the window is so narrow that the inspector covers the text.
-pub(crate) fn is_narrow() -> bool {
-    width() < ROOMY
-}
-
-/// Returns whether the window is that of a phone.
-pub(crate) fn is_phone() -> bool {
-    width() <= PHONE
-}
-
 /// Gives the player the size of stage and diagram, now and whenever it changes.
 pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<Div>) {
-    let told = StoredValue::new_local(None::<LayoutHints>);
-    let tell = move || {
+    let last_hints = StoredValue::new_local(None::<LayoutHints>);
+    let measure = move || {
         let Some(stage) = stage.get_untracked() else { return };
         let mut hints = LayoutHints {
             width: f64::from(stage.client_width()),
@@ -58,16 +36,16 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
             hints.diagram_width = f64::from(diagram.client_width());
             hints.diagram_height = f64::from(diagram.client_height());
         }
-        let larger = larger(player, hints);
-        hints.width /= larger;
-        hints.height /= larger;
+        let zoom = zoom(player, hints);
+        hints.width /= zoom;
+        hints.height /= zoom;
         // In lessons, only the stage is larger.
         if player.presenting.get_untracked() || untrack(|| clusters(player)).is_none() {
-            hints.diagram_width /= larger;
-            hints.diagram_height /= larger;
+            hints.diagram_width /= zoom;
+            hints.diagram_height /= zoom;
         }
-        if told.get_value() != Some(hints) {
-            told.set_value(Some(hints));
+        if last_hints.get_value() != Some(hints) {
+            last_hints.set_value(Some(hints));
             player.dispatch(PlayerCommand::SetHints(hints));
         }
     };
@@ -76,26 +54,12 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
     Effect::new(move |_| {
         clusters.get();
         player.presenting.track();
-        request_animation_frame(tell);
+        request_animation_frame(measure);
     });
-    let observer = StoredValue::new_local(None::<web_sys::ResizeObserver>);
-    Effect::new(move |_| {
-        let Some(element) = stage.get() else { return };
-        let callback = Closure::<dyn FnMut()>::new(move || {
-            // After the layout in which this was called, so that it cannot loop.
-            request_animation_frame(tell);
-        });
-        if let Ok(watching) = web_sys::ResizeObserver::new(callback.as_ref().unchecked_ref()) {
-            watching.observe(&element);
-            if let Some(diagram) = diagram.get() {
-                watching.observe(&diagram);
-            }
-            observer.set_value(Some(watching));
-        }
-        // The page lives as long as the document.
-        callback.forget();
-        request_animation_frame(tell);
-    });
+    for element in [stage, diagram] {
+        // After the layout in which the observer is called, so that it cannot loop.
+        use_resize_observer(element, move |_, _| request_animation_frame(measure));
+    }
 }
 
 /// Returns the number of clusters in a lesson; none in the sandbox.
@@ -106,7 +70,7 @@ fn clusters(player: PlayerHandle) -> Option<usize> {
 
 /// Returns the factor by which the stage is drawn larger than usual. Lessons have few things to show, and
 /// should be readable from the other side of a table; talks from the last row.
-fn larger(player: PlayerHandle, room: LayoutHints) -> f64 {
+fn zoom(player: PlayerHandle, room: LayoutHints) -> f64 {
     let talk = player.presenting.get_untracked();
     let lesson = untrack(|| clusters(player));
     let clusters = player.model.with_untracked(|model| model.stage.clusters.len());
@@ -119,6 +83,5 @@ fn larger(player: PlayerHandle, room: LayoutHints) -> f64 {
     let size = |size: Result<JsValue, JsValue>| size.ok().and_then(|size| size.as_f64());
     let (wide, high) = (size(window().inner_width()), size(window().inner_height()));
     let screen = (wide.unwrap_or(1920.0) / 1920.0).min(high.unwrap_or(1080.0) / 1080.0);
-    // Not clamped: where the limits are no constants, that brings the formatting of f64 into the module.
-    fits.min(TALK.1 * screen).max(TALK.0 * screen).max(1.0)
+    fits.clamp(TALK.0 * screen, TALK.1 * screen).max(1.0)
 }

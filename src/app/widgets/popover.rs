@@ -1,8 +1,10 @@
 //! Panels that open above their button: the legend, the list of branches. Escape and a press anywhere else
 //! close them.
 
+use leptos::ev;
 use leptos::html::Details;
 use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::JsCast;
 
 /// A button with the panel that it opens.
@@ -41,7 +43,7 @@ pub(crate) fn Popover(
             close();
         }
     });
-    let outside = window_event_listener(leptos::ev::pointerdown, move |event| {
+    let _ = use_event_listener(window(), ev::pointerdown, move |event| {
         let Some(details) = details.get_untracked().filter(|details| details.open()) else {
             return;
         };
@@ -50,7 +52,6 @@ pub(crate) fn Popover(
             details.set_open(false);
         }
     });
-    on_cleanup(move || outside.remove());
     view! {
         <details
             class=format!("popover {class}")

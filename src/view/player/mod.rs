@@ -45,6 +45,7 @@ use command::PlayerCommand;
 use playback::{Goal, Mode, Playback};
 use view_state::ViewState;
 
+pub use reload::SavedLesson;
 pub use replay::is_talk;
 pub use waits::{LONGEST_WAIT_MS, Pacing, Wait, pacing};
 

@@ -3,6 +3,8 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::lesson::link::{Link, SceneRef};
 use crate::lesson::{Lesson, LessonEvent};
 use crate::view::{LessonCommand, PlayerCommand};
@@ -10,13 +12,24 @@ use crate::view::{LessonCommand, PlayerCommand};
 use super::Player;
 use super::playback::{Mode, Playback};
 
-/// The character for 0; small numbers above 9 follow it as well.
-const ZERO: u8 = b'0';
+/// The state of a lesson, for the browser's storage.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SavedLesson {
+    /// The step that is shown.
+    step: usize,
+    /// The last step that was entered.
+    last: usize,
+    /// The number of finished parts of that step.
+    parts: usize,
+    /// The choice for each question so far; none if the learner declined to choose.
+    answers: Vec<Option<usize>>,
+    /// The text of a link with the learner's inputs.
+    link: String,
+}
 
 impl Player {
-    /// Returns the state of the lesson as a text for [`Self::reopen`]: the step that is shown, the last one
-    /// with the number of its finished parts, the answers, and a link.
-    pub fn lesson_state(&self) -> Option<String> {
+    /// Returns the state of the lesson for [`Self::reopen`]; none outside lessons.
+    pub fn save_lesson(&self) -> Option<SavedLesson> {
         let Playback { timeline, lesson, .. } = &self.playback;
         let course = lesson.course.as_ref()?;
         let mut place = lesson.place(timeline)?;
@@ -36,19 +49,19 @@ impl Player {
         let link =
             Link::up_to(SceneRef::default(), inputs, position).in_lesson(Some(place)).encode();
         let (last, parts) = play.place();
-        let numbers = [play.step(), last, parts].into_iter().map(Some);
-        let digit = |n: Option<usize>| n.map_or('-', |n| char::from(ZERO.saturating_add(n as u8)));
-        let digits: String = numbers.chain(play.answers()).map(digit).collect();
-        Some(digits + " " + &link)
+        Some(SavedLesson {
+            step: play.step(),
+            last,
+            parts,
+            answers: play.answers().collect(),
+            link,
+        })
     }
 
-    /// Creates a player for a lesson in a state that [`Self::lesson_state`] returned; none if it belongs to
+    /// Creates a player for a lesson in a state that [`Self::save_lesson`] returned; none if it belongs to
     /// another lesson. A learner's world that cannot be reproduced is replaced by the lesson's own.
-    pub fn reopen(lesson: &Arc<Lesson>, state: &str) -> Option<Self> {
-        let (digits, link) = state.split_once(' ')?;
-        let (numbers, answers) = digits.split_at_checked(3)?;
-        let number = |n: usize| Some(usize::from(numbers.as_bytes().get(n)?.saturating_sub(ZERO)));
-        let (step, last, parts) = (number(0)?, number(1)?, number(2)?);
+    pub fn reopen(lesson: &Arc<Lesson>, saved: &SavedLesson) -> Option<Self> {
+        let &SavedLesson { step, last, parts, ref answers, ref link } = saved;
         let link = Link::decode(link).ok()?;
         let place = link.lesson.as_ref().filter(|place| place.file == *lesson.file)?;
         let mut player = Self::at_beginning(Arc::clone(lesson)).ok()?;
@@ -83,7 +96,8 @@ mod tests {
     }
 
     fn reloaded(player: &Player, lesson: &Arc<Lesson>) -> Player {
-        Player::reopen(lesson, &player.lesson_state().unwrap()).unwrap()
+        let stored = serde_json::to_string(&player.save_lesson().unwrap()).unwrap();
+        Player::reopen(lesson, &serde_json::from_str(&stored).unwrap()).unwrap()
     }
 
     #[test]

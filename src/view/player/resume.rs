@@ -28,7 +28,7 @@ impl Player {
         position: u64,
     ) -> Result<Self, TopologyError> {
         let mut player = Self::at_beginning(Arc::clone(&lesson))?;
-        if !player.playback.does_again(place, "", inputs, position) {
+        if !player.playback.does_again(place, &[], inputs, position) {
             player = Self::at_beginning(lesson)?;
             player.playback.leave_lesson();
             player.playback.give_again(inputs, Some(position));
@@ -51,12 +51,12 @@ impl Player {
 }
 
 impl Playback {
-    /// Repeats the recorded inputs and lets the lesson follow. `answers` has the digit of each choice; other
+    /// Repeats the recorded inputs and lets the lesson follow. `answers` has the choices; other
     /// questions are not answered. Returns false if the lesson behaves differently than it did then.
     pub(super) fn does_again(
         &mut self,
         place: &LessonPlace,
-        answers: &str,
+        answers: &[Option<usize>],
         inputs: &[LoggedInput<Input>],
         position: u64,
     ) -> bool {
@@ -97,9 +97,8 @@ impl Playback {
             let Some(course) = self.lesson.course.as_mut() else { return false };
             let goes_on = match waiting {
                 Some(WaitReason::Choice(item)) => {
-                    let answer = answers.chars().nth(course.play.answers().count());
-                    let answer = answer.and_then(|digit| digit.to_digit(10));
-                    course.play.choose(item, answer.map(|n| n as usize))
+                    let answer = answers.get(course.play.answers().count());
+                    course.play.choose(item, answer.copied().flatten())
                 }
                 Some(WaitReason::Next) => course.play.next(self.timeline.world()).is_some(),
                 Some(WaitReason::Engine | WaitReason::Goal(_) | WaitReason::End) => self.step_on(),

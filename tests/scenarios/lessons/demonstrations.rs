@@ -135,7 +135,7 @@ fn a_step_begins_again_after_a_reload() {
     let before = said(&mut learner);
     learner.player.command(PlayerCommand::NextPart);
     assert!(learner.player.is_showing());
-    let state = learner.player.lesson_state().unwrap();
+    let state = learner.player.save_lesson().unwrap();
     learner.player = Player::reopen(&lesson, &state).unwrap();
     assert_eq!(said(&mut learner), before);
     learner.command(PlayerCommand::NextPart);

@@ -26,8 +26,8 @@ pub(super) fn CodePanel(
     view! {
         <section class="sheet code-card" aria-label="The calls as code" data-testid="code" hidden=move || codes.with(Vec::is_empty)>
             <p class="your-turn">"As code"</p>
-            {languages(player)}
-            {listings(player, codes, WIDE)}
+            {languages()}
+            {listings(codes, WIDE)}
         </section>
     }
 }

@@ -26,10 +26,7 @@ pub(super) fn LessonHeader(
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let reduced = player.reduced_motion;
-    let toggle_motion = move |_| {
-        reduced.update(|reduced| *reduced = !*reduced);
-        player.dispatch(PlayerCommand::SetReducedMotion(reduced.get_untracked()));
-    };
+    let toggle_motion = move |_| player.set_reduced_motion(!reduced.get_untracked());
     // The menu closes after use. A dialog covers it, and closes it when it is closed by a click.
     let used = RwSignal::new(0);
     Effect::new(move |_| {

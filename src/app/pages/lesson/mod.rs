@@ -73,15 +73,13 @@ pub(crate) fn LessonPage(
     panels: Panels,
     /// Its elements.
     nodes: NodeRefs,
-    /// True if the console's output is open.
-    console: RwSignal<bool>,
     /// An error of the page itself.
     error: RwSignal<Option<String>>,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let lesson: CurrentLesson = Memo::new(move |_| player.model.read().lesson.clone());
     let closed = || RwSignal::new(false);
-    let diagram = panels.diagram;
+    let Panels { console, diagram, .. } = panels;
     let opened = LessonPanels { console, diagram, wire: closed(), details: closed() };
     provide_context(opened);
     // The panels that a step needs open when it begins, and close with it.

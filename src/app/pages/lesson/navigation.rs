@@ -1,7 +1,6 @@
 //! The buttons that lead through a lesson: back, next, again, and from its end to the next lesson.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use crate::lesson::index::{DEMOS, Entry, LAST_LESSON};
 use crate::view::model::lesson::NextStep;
@@ -9,10 +8,11 @@ use crate::view::{LessonCommand, PlayerCommand};
 
 use super::CurrentLesson;
 use super::text::go_to_open_part;
+use crate::app::browser::dom::query;
 use crate::app::browser::url_options::is_framed;
 use crate::app::state::catalog;
 use crate::app::state::handle::PlayerHandle;
-use crate::app::state::progress::{self, Progress};
+use crate::app::state::progress::{LessonProgress, ProgressStore};
 
 /// The link to the next lesson, if this one is over and its last moment is shown.
 const OVER: &str = ".lesson:not(:has(.moment:not(.past), .time__side.playing)) \
@@ -25,6 +25,7 @@ pub(super) fn Navigation(
     lesson: CurrentLesson,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
+    let store = expect_context::<ProgressStore>();
     let playing = Memo::new(move |_| player.model.read().playback.playing);
     let is_free =
         Memo::new(move |_| lesson.with(|view| view.as_ref().is_some_and(|view| view.is_free)));
@@ -35,10 +36,10 @@ pub(super) fn Navigation(
         let Some(view) = lesson.get() else { return };
         let reached = view.steps.iter().filter(|step| step.entered).count();
         let progress = match view.next {
-            NextStep::End => Progress::Done,
-            _ => Progress::Step(reached, view.steps.len()),
+            NextStep::End => LessonProgress::Done,
+            _ => LessonProgress::Reached { step: reached, of: view.steps.len() },
         };
-        progress::remember(view.order, progress);
+        store.record(view.order, progress);
     });
     // Loaded when it is needed: a reader who stops before the end needs no list.
     Effect::new(move |_| {
@@ -145,10 +146,7 @@ fn end_bar(player: PlayerHandle, following: Option<Option<Entry>>) -> impl IntoV
 
 /// Follows the link to the next lesson, if this one is over. Returns whether it does.
 pub(crate) fn go_to_next_lesson() -> bool {
-    let link = document().query_selector(OVER).ok().flatten();
-    let Some(Ok(link)) = link.map(JsCast::dyn_into::<web_sys::HtmlElement>) else { return false };
-    link.click();
-    true
+    query::<web_sys::HtmlElement>(OVER).map(|link| link.click()).is_some()
 }
 
 /// Returns to the demonstration from which [`go_to_next_lesson`] led here, if this one is at its beginning. Returns whether

@@ -2,17 +2,17 @@
 //! protocol lines, the inspector of the selected thing, and with the details the legend and all faults.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use super::{CurrentLesson, LessonPanels, NodeRefs};
 use crate::app::actions::faults::FaultList;
+use crate::app::browser::dom::closest;
+use crate::app::browser::screen::Screen;
 use crate::app::inspector::Inspector;
 use crate::app::panels::console::Console;
 use crate::app::panels::diagram::Diagram;
 use crate::app::panels::wire::Wire;
 use crate::app::stage::legend::Legend;
 use crate::app::state::handle::PlayerHandle;
-use crate::app::state::viewport::is_narrow;
 use crate::app::widgets::icon::Icon;
 
 /// Returns a button that closes a panel.
@@ -46,6 +46,7 @@ pub(super) fn Drawers(
     /// The elements of diagram and console.
     nodes: NodeRefs,
 ) -> impl IntoView {
+    let screen = expect_context::<Screen>();
     let player = expect_context::<PlayerHandle>();
     let opened = expect_context::<LessonPanels>();
     let needed = Memo::new(move |_| {
@@ -54,7 +55,7 @@ pub(super) fn Drawers(
     // On a small screen, the console covers the others.
     let flip = move |open: RwSignal<bool>| {
         open.update(|open| *open = !*open);
-        if open.get_untracked() && is_narrow() {
+        if open.get_untracked() && screen.is_narrow() {
             opened.console.set(false);
         }
     };
@@ -111,14 +112,12 @@ fn toggle(
 /// The inspector, while something is selected.
 #[component]
 pub(super) fn InspectorPanel() -> impl IntoView {
+    let screen = expect_context::<Screen>();
     let player = expect_context::<PlayerHandle>();
     let any = Memo::new(move |_| player.model.read().inspection.is_some());
     // The effect of an action should be visible: if the inspector covers the text, it closes.
     let on_click = move |event: web_sys::MouseEvent| {
-        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-        let acted = target
-            .and_then(|target| target.closest(".insp__actions, .insp__faults").ok().flatten());
-        if is_narrow() && acted.is_some() {
+        if screen.is_narrow() && closest(&event, ".insp__actions, .insp__faults").is_some() {
             player.select(None);
         }
     };
@@ -126,7 +125,7 @@ pub(super) fn InspectorPanel() -> impl IntoView {
         player.model.read().highlights.as_ref().is_some_and(|film| film.playing)
     });
     Effect::new(move |_| {
-        if playing.get() && is_narrow() && player.selection().is_some() {
+        if playing.get() && screen.is_narrow() && player.selection().is_some() {
             player.select(None);
         }
     });

@@ -11,6 +11,7 @@ use crate::view::model::lesson::{LessonItem, LessonView, NextStep};
 use super::code::CodePanel;
 use super::navigation::Ending;
 use super::{CurrentLesson, parts};
+use crate::app::browser::dom::query;
 use crate::app::state::handle::PlayerHandle;
 
 /// The distance between a part that is scrolled to and the edge, in pixels.
@@ -242,7 +243,7 @@ fn scroll_page_down(column: &web_sys::HtmlElement) {
 
 /// Scrolls to the open question or task, and returns it.
 pub(super) fn show_open_part() -> Option<web_sys::Element> {
-    let column = document().query_selector(".read").ok().flatten()?.dyn_into().ok()?;
+    let column = query(".read")?;
     let open = open_part(&column)?;
     let hint = open.query_selector(".hint").ok().flatten();
     scroll_to(&column, hint.as_ref().unwrap_or(&open), &open);

@@ -1,0 +1,31 @@
+//! The widths of the window at which the style sheets arrange the panels differently.
+
+use leptos::prelude::*;
+use leptos_use_media_query::use_media_query;
+
+/// The class of the window's width, as a context.
+#[derive(Clone, Copy)]
+pub(crate) struct Screen {
+    narrow: Signal<bool>,
+    phone: Signal<bool>,
+}
+
+impl Screen {
+    /// Starts to follow the window's width.
+    pub(crate) fn new() -> Self {
+        Self {
+            narrow: use_media_query("(width < 1200px)"),
+            phone: use_media_query("(width <= 700px)"),
+        }
+    }
+
+    /// Returns whether the inspector covers the text, without subscribing to changes.
+    pub(crate) fn is_narrow(self) -> bool {
+        self.narrow.get_untracked()
+    }
+
+    /// Returns whether panels are sheets over each other, without subscribing to changes.
+    pub(crate) fn is_phone(self) -> bool {
+        self.phone.get_untracked()
+    }
+}
