@@ -43,7 +43,7 @@ fn tab_stops(shapes: &[Shape]) -> Vec<&str> {
 #[test]
 fn every_scene_is_drawn_with_named_parts_and_valid_attributes() {
     for scene in scenes::ALL {
-        let stage = player((scene.topology)()).frame().stage;
+        let stage = player((scene.topology)()).view_model().stage;
         let shapes = [background(), topology(&stage, "", "")].concat();
         assert_eq!(with_class(&shapes, "cluster").len(), (scene.topology)().clusters.len());
         assert_eq!(tab_stops(&shapes).len(), 1, "{}", scene.name);
@@ -69,13 +69,13 @@ fn every_scene_is_drawn_with_named_parts_and_valid_attributes() {
 #[test]
 fn a_crashed_server_is_drawn_as_down_and_keeps_the_focus() {
     let mut player = player(scenes::one_order());
-    let server = player.frame().stage.servers[1].clone();
+    let server = player.view_model().stage.servers[1].clone();
     let id = server.entity.id();
-    assert_eq!(with_class(&topology(&player.frame().stage, &id, ""), "down"), []);
+    assert_eq!(with_class(&topology(&player.view_model().stage, &id, ""), "down"), []);
     player.command(PlayerCommand::Act(CRASH.at(server.full_name.to_string())));
     player.command(PlayerCommand::RunToIdle);
     while player.tick(100.0) {}
-    let shapes = topology(&player.frame().stage, &id, "");
+    let shapes = topology(&player.view_model().stage, &id, "");
     assert_eq!(with_class(&shapes, "server").len(), 3);
     assert_eq!(with_class(&shapes, "down"), [server.entity]);
     assert_eq!(tab_stops(&shapes), [id]);
@@ -84,15 +84,15 @@ fn a_crashed_server_is_drawn_as_down_and_keeps_the_focus() {
 #[test]
 fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
     let mut player = player(scenes::one_order());
-    let stage = player.frame().stage;
+    let stage = player.view_model().stage;
     let publisher = stage.apps.iter().find(|app| app.button.is_some()).unwrap().process;
     let cells = with_class(&topology(&stage, "", ""), "cell").len();
     player.command(PlayerCommand::Press(publisher));
     let mut packets = Vec::new();
     while player.tick(50.0) {
-        packets.extend(with_class(&motion(&player.frame().motion), "packet"));
+        packets.extend(with_class(&motion(&player.view_model().motion), "packet"));
     }
-    let model = player.frame();
+    let model = player.view_model();
     assert_eq!(with_class(&topology(&model.stage, "", ""), "cell").len(), cells + 1);
     assert!(with_class(&diagram(&model.diagram), "diagram__arrow").contains(&packets[0]));
 }
