@@ -1,7 +1,6 @@
 // Starts the engine, and shows how much of it has come. A file of its own because the page's content security
 // policy allows no inline script.
-// The names of the two built files are written into the element #engine (see Trunk.toml). `cargo xtask` adds
-// the size of the module, because hosts say only how large it is compressed; Trunk does not.
+// Trunk writes the names of the two built files and the size of the module into #engine (see Trunk.toml).
 
 const engine = document.getElementById("engine");
 const loading = document.getElementById("loading");
@@ -24,7 +23,7 @@ function showTheme() {
 
 /** Moves the progress bar while the module arrives. Reads a copy, so the browser can cache the module. */
 async function showProgress(response) {
-  const size = Number(engine.dataset.size ?? response.headers.get("Content-Length"));
+  const size = Number(engine.dataset.size);
   if (!size) return;
   let received = 0;
   for (const reader = response.clone().body.getReader(); ;) {
@@ -65,12 +64,24 @@ function showPanic(error) {
   if (isPanic(error)) banner.hidden = false;
 }
 
+/** Reloads the page when `trunk serve` has rebuilt it. Other hosts leave the placeholder in `data-reload`. */
+function reloadAfterBuilds() {
+  const base = engine.dataset.reload;
+  if (!base.startsWith("/")) return;
+  new WebSocket(`ws://${location.host}${base}.well-known/trunk/ws`).onmessage = (event) => {
+    const { type, data } = JSON.parse(event.data);
+    if (type === "reload") location.reload();
+    else console.error("The build failed:", data.reason);
+  };
+}
+
 // Another shared session changes only the fragment of the address, for which browsers load no page.
 addEventListener("hashchange", () => {
   if (location.hash.startsWith("#s=")) location.reload();
 });
 
 showTheme();
+reloadAfterBuilds();
 try {
   const [{ default: start }, module] = await Promise.all([import(address(engine.dataset.js)), fetchEngine()]);
   await start({ module_or_path: module });

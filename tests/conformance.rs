@@ -16,8 +16,12 @@ use std::path::PathBuf;
 
 use windtunnel::conformance::{Case, replay};
 
-/// The cases that need missing features.
-const NOT_YET: &[&str] = &["supercluster-mirror"];
+/// The names of the cases that need missing features, one on each line.
+const UNSUPPORTED: &str = include_str!("conformance/unsupported.txt");
+
+fn is_unsupported(name: &str) -> bool {
+    UNSUPPORTED.lines().any(|line| line == name)
+}
 
 fn cases() -> Vec<(String, String)> {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/conformance/cases");
@@ -35,15 +39,28 @@ fn cases() -> Vec<(String, String)> {
     cases
 }
 
+/// Returns the cases whose names contain the pattern, of which there must be at least one.
+fn cases_matching(pattern: &str) -> Vec<(String, String)> {
+    let mut cases = cases();
+    cases.retain(|(name, _)| name.contains(pattern));
+    assert!(!cases.is_empty(), "no case in tests/conformance/cases has {pattern:?} in its name");
+    cases
+}
+
+#[test]
+#[should_panic(expected = "no case")]
+fn a_mistyped_name_fails() {
+    cases_matching("msg-get-delte");
+}
+
 #[test]
 fn the_engine_answers_as_the_real_server_did() {
     let only = std::env::var("CASE").unwrap_or_default();
     let mut wrong = Vec::new();
     let (mut passed, mut waiting) = (0, 0);
-    for (name, text) in cases().into_iter().filter(|(name, _)| name.contains(&only)) {
+    for (name, text) in cases_matching(&only) {
         let case: Case = Case::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
-        let not_yet = NOT_YET.contains(&name.as_str());
-        match (replay(&case), not_yet) {
+        match (replay(&case), is_unsupported(&name)) {
             (Ok(()), false) => passed += 1,
             (Err(why), true) => {
                 // A case that was selected by name prints its reason.
@@ -59,14 +76,14 @@ fn the_engine_answers_as_the_real_server_did() {
     println!("{passed} cases pass, {waiting} wait for what is not built yet");
     assert!(wrong.is_empty(), "{} cases are wrong:\n{}", wrong.len(), wrong.join("\n"));
     if only.is_empty() {
-        assert_eq!(waiting, NOT_YET.len(), "a case on the list is not there");
+        assert_eq!(waiting, UNSUPPORTED.lines().count(), "a case on the list is not there");
     }
 }
 
 #[test]
 fn altered_expectations_are_noticed() {
     for (name, text) in cases() {
-        if NOT_YET.contains(&name.as_str()) {
+        if is_unsupported(&name) {
             continue;
         }
         for (n, altered) in Case::parse(&text).unwrap().altered(5).iter().enumerate() {

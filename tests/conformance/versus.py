@@ -72,10 +72,16 @@ class Versus:
 
     def attempts(self, history):
         """-> the difference, if any, and how often it was played. Only the real server gets more than one attempt:
-        the engine says the same every time."""
+        the engine says the same every time. A history that has begun gets all its attempts, also after the deadline."""
+        difference = None
         for n in range(1, self.options.attempts + 1):
-            difference = self.play(history.moves, history.topo)
-            if difference is None or self.reason(difference) or time.monotonic() > self.end:
+            try:
+                difference = self.play(history.moves, history.topo)
+            except Unplayable:
+                if n == self.options.attempts and difference is None:
+                    raise
+                continue
+            if difference is None or self.reason(difference):
                 break
         return difference, n
 
@@ -94,8 +100,6 @@ class Versus:
             return ("same" if n == 1 else "same later"), ""
         if reason := self.reason(difference):
             return "known", reason["about"]
-        if n < self.options.attempts:
-            return "no time", "to see whether this comes again: " + difference.text
         with self.lock:
             first = self.seen.setdefault(difference.kind, seed)
         if first != seed:
@@ -139,20 +143,24 @@ class Versus:
         played = sum(self.count.values()) - self.count["no time"] - self.count["not played"]
         print("%d histories in %.0f s: %s" % (played, time.monotonic() - start, ", ".join(
             "%d %s" % (n, what) for what, n in self.count.items() if n)))
-        return 1 if self.count["differs"] or not played else 0
+        required = max(1, o.seeds if o.at_least is None else o.at_least)
+        if played < required:
+            print("too few histories were played: %d are required (--at-least)" % required)
+        return 1 if self.count["differs"] or played < required else 0
 
 
-def main():
+def main(args=None):
     ap = argparse.ArgumentParser(description=__doc__)
     ap.add_argument("--nats-server", default="nats-server")
     ap.add_argument("--replay", required=True, help="the program of src/bin/replay.rs")
     ap.add_argument("--seeds", type=int, default=20)
     ap.add_argument("--first", type=int, default=0, help="the first seed")
     ap.add_argument("--minutes", type=float, default=60, help="no history is begun later")
+    ap.add_argument("--at-least", type=int, metavar="N", help="fail if fewer histories were played; by default, all")
     ap.add_argument("--attempts", type=int, default=3, help="how often the real server may play a history that differs")
     ap.add_argument("--jobs", type=int, default=3)
     ap.add_argument("--no-shrink", dest="shrink", action="store_false", help="print no source of a case")
-    return Versus(ap.parse_args()).run()
+    return Versus(ap.parse_args(args)).run()
 
 
 if __name__ == "__main__":

@@ -1,94 +1,153 @@
-//! `cargo xtask`: Windtunnel's build tool. It serves, builds and tests the project, and installs the tools
-//! for that: pinned versions in `target/` and `node_modules/`. It announces what it adds to the machine
-//! itself (a compilation target, a browser for the tests).
+//! `cargo xtask`: builds, serves and tests Windtunnel, and installs the tools for that. Pinned tools go
+//! into `target/tools` and `node_modules`; anything else is announced first.
 
 mod bench;
-mod binary;
-mod bridge;
-mod browser;
-mod cli;
 mod clients;
-mod exports;
-mod failure;
-mod host;
-mod imports;
-mod lanes;
-mod module;
-mod needs;
-mod order;
+mod conformance;
 mod page;
-mod place;
-mod refine;
-mod report;
-mod run;
-mod serve;
-mod site;
-mod size;
-mod sources;
+mod requirements;
+mod runner;
+mod samples;
+mod server;
 mod steps;
 mod tools;
-mod trunk;
-mod versus;
+mod util;
 
-use std::process::ExitCode;
+use std::path::{self, PathBuf};
 
-use cli::Task;
-use failure::Failure;
-use place::Place;
-use run::Call;
+use anyhow::Result;
+use clap::{Parser, Subcommand, value_parser};
+use xshell::{Shell, cmd};
 
-fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    match cli::parse(&words).and_then(perform) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => {
-            eprintln!("\nxtask: {failure}");
-            ExitCode::from(failure.exit_code())
+/// The fuzz targets: the tests in `tests/scenarios/fuzz`, and `config` in the bridge.
+const FUZZ_TARGETS: [&str; 8] =
+    ["codec", "api", "config", "console", "lesson", "link", "snapshot", "wire"];
+
+/// Builds, serves and tests Windtunnel, and installs the tools for that.
+#[derive(Parser)]
+#[command(bin_name = "cargo xtask")]
+enum Task {
+    /// Serve the page with Trunk, and rebuild it after every change
+    Serve {
+        /// The port on 127.0.0.1
+        #[arg(long, default_value_t = 8080)]
+        port: u16,
+        /// Do not open a browser
+        #[arg(long)]
+        no_open: bool,
+    },
+    /// Build the page for publishing into dist/, with Trunk
+    Build,
+    /// Print the sizes of the files in dist/
+    Size,
+    /// Run all tests, after installing what they need
+    Test {
+        /// Run only the unit tests, the recorded cases and the rules for the code
+        #[arg(long, conflicts_with = "only")]
+        quick: bool,
+        /// Run only this step, or group of steps such as "lint"; may be repeated
+        #[arg(long, value_name = "STEP", value_parser = steps::names())]
+        only: Vec<String>,
+    },
+    /// Run random worlds through random faults
+    Swarm {
+        /// The number of worlds
+        #[arg(long, default_value_t = 50, value_parser = value_parser!(u64).range(1..))]
+        seeds: u64,
+        /// The seed of the first world
+        #[arg(long, default_value_t = 0)]
+        first: u64,
+    },
+    /// Feed almost valid input to code that reads from outside
+    Fuzz {
+        /// The code to fuzz
+        #[arg(value_parser = FUZZ_TARGETS)]
+        target: String,
+        /// How long to run
+        #[arg(long, default_value_t = 1, value_parser = value_parser!(u64).range(1..))]
+        minutes: u64,
+        /// The first seed
+        #[arg(long, default_value_t = 0)]
+        seed: u64,
+    },
+    /// Play random histories on the real nats-server and on the engine, and compare them
+    Versus(conformance::VersusArgs),
+    /// Run the benchmarks
+    Bench(bench::BenchArgs),
+    /// Work with lessons
+    #[command(subcommand)]
+    Lesson(LessonTask),
+    /// Run one step of the tests; `test` does this in a child process
+    #[command(hide = true)]
+    Step { name: String },
+    /// Write the module's size into the staged index.html; Trunk calls this as a hook
+    #[command(hide = true)]
+    WriteModuleSize,
+}
+
+#[derive(Subcommand)]
+enum LessonTask {
+    /// Play lessons without the page, and print the conditions that fail
+    Check {
+        /// The lessons' Markdown files
+        #[arg(required = true)]
+        files: Vec<PathBuf>,
+    },
+}
+
+fn main() -> Result<()> {
+    let task = Task::parse();
+    let sh = &Shell::new()?;
+    sh.change_dir(util::root());
+    sh.set_var("PYTHONDONTWRITEBYTECODE", "1");
+    match task {
+        Task::Serve { port, no_open } => page::serve(sh, port, !no_open),
+        Task::Build => page::build(sh),
+        Task::Size => page::print_sizes(sh),
+        Task::Test { quick: true, .. } => steps::quick(sh),
+        Task::Test { only, .. } => runner::run(sh, &steps::select(&only)),
+        Task::Swarm { seeds, first } => {
+            Ok(cmd!(sh, "cargo test --locked --quiet --no-default-features --features=cli --test swarm every_world -- --nocapture")
+                .env("SWARM_SEEDS", seeds.to_string())
+                .env("SWARM_FIRST", first.to_string())
+                .run()?)
         }
+        Task::Fuzz { target, minutes, seed } => fuzz(sh, &target, minutes, seed),
+        Task::Versus(args) => conformance::versus(sh, &args),
+        Task::Bench(args) => bench::run(sh, &args),
+        Task::Lesson(LessonTask::Check { files }) => {
+            let files = files.iter().map(path::absolute).collect::<Result<Vec<_>, _>>()?;
+            let lesson = util::build_binary(sh, "lesson", "test")?;
+            Ok(cmd!(sh, "{lesson} check {files...}").quiet().run()?)
+        }
+        Task::Step { name } => steps::select(&[name]).iter().try_for_each(|step| (step.run)(sh)),
+        Task::WriteModuleSize => page::write_module_size(sh),
     }
 }
 
-fn perform(task: Task) -> Result<(), Failure> {
-    let place = Place::find()?;
-    match task {
-        Task::Help => {
-            println!("{}", cli::help());
-            Ok(())
-        }
-        Task::Serve { port, open } => serve::serve(&place, port, open),
-        Task::Build => page::build_and_report(&place),
-        Task::Test { only } => steps::run(&place, &only),
-        Task::QuickTest => steps::run_quick(&place),
-        Task::Step { name } => steps::perform(&place, &name),
-        Task::Swarm { seeds, first } => Call::cargo(&place)
-            .args(["test", "--quiet", "--no-default-features", "--test", "swarm"])
-            .args(["every_world", "--", "--nocapture"])
-            .env("SWARM_SEEDS", seeds.to_string())
-            .env("SWARM_FIRST", first.to_string())
-            .run(),
-        Task::Fuzz { target, seed, minutes } => {
-            // Only the bridge reads a configuration.
-            let (place_of, test) = match target.as_str() {
-                "config" => {
-                    (["--features=cli", "--bin=bridge"], "options::tests::config".to_string())
-                }
-                other => (["--test", "scenarios"], format!("fuzz::{other}")),
-            };
-            Call::cargo(&place)
-                .args(["test", "--quiet", "--no-default-features"])
-                .args(place_of)
-                .args([test.as_str(), "--", "--exact", "--nocapture"])
-                .env("FUZZ_SEED", seed.to_string())
-                .env("FUZZ_MINUTES", minutes.to_string())
-                .run()
-        }
-        Task::Versus { seeds, first, minutes } => versus::run(&place, seeds, first, minutes),
-        Task::Bench { rest } => bench::run(&place, &rest),
-        Task::LessonCheck { files } => Call::cargo(&place)
-            .args(["run", "--quiet", "--profile", "test", "--no-default-features"])
-            .args(["--features=cli", "--bin", "lesson", "--", "check"])
-            .args(files)
-            .run(),
-        Task::Size => size::report(&place.dist()),
+fn fuzz(sh: &Shell, target: &str, minutes: u64, seed: u64) -> Result<()> {
+    let (program, module) = match target {
+        "config" => ("--bin=bridge", "options::tests"),
+        _ => ("--test=scenarios", "fuzz"),
+    };
+    cmd!(sh, "cargo test --locked --quiet --no-default-features --features=cli {program} {module}::{target} -- --exact --nocapture")
+        .env("FUZZ_SEED", seed.to_string())
+        .env("FUZZ_MINUTES", minutes.to_string())
+        .run()?;
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn mistyped_arguments_are_refused() {
+        let parses = |line: &str| Task::try_parse_from(line.split(' ')).is_ok();
+        assert!(parses("xtask test --only lint --only native"));
+        assert!(parses("xtask bench publish --sample-count 5"));
+        assert!(!parses("xtask test --only nativ"));
+        assert!(!parses("xtask fuzz codex"));
+        assert!(!parses("xtask swarm --seeds 0"));
     }
 }

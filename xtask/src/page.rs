@@ -1,140 +1,102 @@
-//! Building the page for publishing: its module, which wasm-opt makes smaller, its files, and a check of the
-//! size.
+//! The page: gives Trunk its tools and calls it. `Trunk.toml` and `index.html` say how the page is built.
 
-use std::fs;
+use std::env;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use crate::failure::Failure;
-use crate::module::{self, Module, Use};
-use crate::needs::{self, Need};
-use crate::order;
-use crate::place::Place;
-use crate::refine;
-use crate::run::Call;
-use crate::site::{self, Site};
-use crate::size::{self, Size, kilobytes};
-use crate::sources;
+use anyhow::{Context, Result, ensure};
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use xshell::{Cmd, Shell, cmd};
+
+use crate::requirements::{Requirement, require};
 use crate::tools;
-use crate::{exports, imports};
+use crate::util::files_ending_in;
 
-/// The features that the compiler's WebAssembly uses beyond the first version of the format. Not
-/// `--all-features`: with it, wasm-opt writes instructions that browsers cannot read yet.
-const WASM_FEATURES: &[&str] = &[
-    "--enable-bulk-memory",
-    "--enable-bulk-memory-opt",
-    "--enable-multivalue",
-    "--enable-mutable-globals",
-    "--enable-nontrapping-float-to-int",
-    "--enable-reference-types",
-    "--enable-sign-ext",
-];
+/// The size of the module after gzip, in bytes, above which a build fails. It is no budget: it only catches
+/// accidents, such as debug information or a huge dependency.
+const SIZE_ALARM: usize = 2_500_000;
 
-/// The first passes of wasm-opt. It gets neither `--ignore-implicit-traps` nor `--low-memory-unused`: with them,
-/// it moves loads before their bounds checks, and the page stops with an access out of bounds.
-///
-/// New loops and blocks for all code (`--rereloop`, which needs `--flatten`) save 4 kB compressed.
-const WASM_PASSES: &[&str] =
-    &["--flatten", "--rereloop", "-O1", "--one-caller-inline-max-function-size=15"];
-/// The passes that follow, with the names from [`order`]. The alignment of memory accesses is a hint that
-/// browsers ignore; without it, more loads and stores are equal. `-Oz` puts the most called functions first,
-/// as their numbers take fewer bytes, and leaves the others in their order.
-///
-/// A function with a single caller stays apart unless it is tiny: beside similar ones, it compresses better.
-const WASM_ORDER: &[&str] = &[
-    "--dealign",
-    "--reorder-functions-by-name",
-    "-Oz",
-    "--one-caller-inline-max-function-size=15",
-];
-/// The number of times that the functions are put in order. The result differs by 1 or 2 kB compressed each
-/// time, and the smallest is kept.
-const ORDERS: u32 = 3;
-/// The passes after [`refine`]: only the order changes. With these levels, the rest is written as small as before.
-const WASM_REFINED: &[&str] =
-    &["--reorder-functions-by-name", "--shrink-level=2", "--optimize-level=2"];
-
-/// Builds `dist/` with all its requirements, and prints its size.
-pub(crate) fn build_and_report(place: &Place) -> Result<(), Failure> {
-    needs::ensure(&[Need::WasmTarget, Need::Node], place)?;
-    build(place)?;
-    size::report(&place.dist())
-}
-
-/// Builds `dist/`. The machine's requirements must be met.
-pub(crate) fn build(place: &Place) -> Result<(), Failure> {
-    tools::ensure_node_packages(place)?;
-    println!("Building the page, optimised (one to three minutes)");
-    let module = module::build(place, Use::Published)?;
-    let before = Size::of_file(&module.wasm)?;
-    shrink(place, &module)?;
-    let after = Size::of_file(&module.wasm)?;
-    write(&site::assemble(place, &module)?, &place.dist())?;
-    for (who, size) in [("the compiler", before), ("wasm-opt", after)] {
-        println!(
-            "module from {who}: {} raw, {} compressed",
-            kilobytes(size.raw),
-            kilobytes(size.gzip)
-        );
-    }
-    println!("{}", size::verdict(after)?);
+/// Serves the page, and rebuilds it after every change.
+pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
+    let open = open.then_some("--open");
+    trunk(sh)?.args(["serve", "--port", &port.to_string()]).args(open).run()?;
     Ok(())
 }
 
-/// Writes the files of the page into an empty folder.
-fn write(site: &Site, folder: &Path) -> Result<(), Failure> {
-    if folder.exists() {
-        fs::remove_dir_all(folder).map_err(Failure::file(folder))?;
+/// Builds the page for publishing, and checks its module.
+pub(crate) fn build(sh: &Shell) -> Result<()> {
+    if !tools::has_wasm_opt(sh) {
+        require(sh, &[Requirement::Node]).context("wasm-opt comes from npm")?;
     }
-    for (name, bytes) in site {
-        let path = folder.join(name);
-        let parent = path.parent().unwrap_or(folder);
-        fs::create_dir_all(parent).map_err(Failure::file(parent))?;
-        fs::write(&path, bytes).map_err(Failure::file(&path))?;
-    }
-    Ok(())
-}
-
-/// Drops the folders of sources and the exports that the script never uses, gives its imports short names,
-/// and runs wasm-opt, which also puts the functions into an order that compresses well.
-fn shrink(place: &Place, module: &Module) -> Result<(), Failure> {
-    let Module { wasm, js } = module;
-    let read = || fs::read(wasm).map_err(Failure::file(wasm));
-    let unread =
-        || Failure::Absent(format!("{} should be a module that can be read", wasm.display()));
-    let script = fs::read_to_string(js).map_err(Failure::file(js))?;
-    let plain = sources::without_folders(&read()?);
-    let needed = exports::without_idle(&plain, &script).ok_or_else(unread)?;
-    let (named, script) = imports::shorten(&needed, &script).ok_or_else(unread)?;
-    fs::write(wasm, named).map_err(Failure::file(wasm))?;
-    fs::write(js, script).map_err(Failure::file(js))?;
-    wasm_opt(place, wasm, WASM_PASSES)?;
-    let mut smallest = None;
-    for _ in 0..ORDERS {
-        let ordered = order::name_in_order(&read()?).ok_or_else(unread)?;
-        fs::write(wasm, ordered).map_err(Failure::file(wasm))?;
-        wasm_opt(place, wasm, WASM_ORDER)?;
-        let module = read()?;
-        let size = Size::of(&module).gzip;
-        if smallest.as_ref().is_none_or(|(least, _)| size < *least) {
-            smallest = Some((size, module));
-        }
-    }
-    let (_, smallest) = smallest.ok_or_else(unread)?;
-    let refined = refine::name_in_better_order(&smallest).ok_or_else(unread)?;
-    fs::write(wasm, refined).map_err(Failure::file(wasm))?;
-    wasm_opt(place, wasm, WASM_REFINED)
-}
-
-/// Runs wasm-opt from npm, because older versions of Linux distributions write modules that do not start.
-fn wasm_opt(place: &Place, module: &PathBuf, passes: &[&str]) -> Result<(), Failure> {
-    let shrunk = module.with_extension("opt");
-    Call::new("node", place)
-        .arg(place.file("node_modules/binaryen/bin/wasm-opt"))
-        .args(passes)
-        .args(WASM_FEATURES)
-        .arg(module)
-        .arg("-o")
-        .arg(&shrunk)
+    // Panic messages contain the paths of source files, which would tell visitors who built the page.
+    let home = env::home_dir().context("there is no home folder")?;
+    let cargo_home = env::var_os("CARGO_HOME").map_or_else(|| home.join(".cargo"), PathBuf::from);
+    let remaps = [(&home, "~/"), (&cargo_home, "cargo")]
+        .map(|(from, to)| format!("--remap-path-prefix={}={to}", from.display()));
+    // Cargo appends this variable to the flags in .cargo/config.toml, but splits it at spaces.
+    let can_remap = !remaps.concat().contains(' ');
+    let flags = if can_remap { remaps.join(" ") } else { String::new() };
+    trunk(sh)?
+        .args(["build", "--release", "--locked"])
+        .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags)
         .run()?;
-    fs::rename(&shrunk, module).map_err(Failure::file(module))
+    print_sizes(sh)?;
+
+    let module = read_module(sh, Path::new("dist"))?;
+    if can_remap {
+        let names_home = String::from_utf8_lossy(&module).contains(&*cargo_home.to_string_lossy());
+        ensure!(!names_home, "the module names {}; is RUSTFLAGS set?", cargo_home.display());
+    } else {
+        eprintln!("warning: the module names your home folder, because its path has a space");
+    }
+    let size = gzip_size(&module)?;
+    ensure!(size <= SIZE_ALARM, "the module has {size} bytes after gzip, over {SIZE_ALARM}");
+    Ok(())
+}
+
+/// Returns a call of Trunk, with all that a debug build needs.
+fn trunk(sh: &Shell) -> Result<Cmd<'_>> {
+    require(sh, &[Requirement::WasmTarget])?;
+    tools::trunk(sh)?;
+    tools::wasm_bindgen(sh, "wasm-bindgen")?;
+    // Trunk refuses the usual NO_COLOR=1.
+    if sh.var_os("NO_COLOR").is_some() {
+        sh.set_var("NO_COLOR", "true");
+    }
+    Ok(cmd!(sh, "trunk --skip-version-check"))
+}
+
+/// Writes the module's size into the page that Trunk has staged. The progress bar needs it, because hosts
+/// report only the compressed size.
+pub(crate) fn write_module_size(sh: &Shell) -> Result<()> {
+    let folder = PathBuf::from(sh.var("TRUNK_STAGING_DIR")?);
+    let size = read_module(sh, &folder)?.len();
+    let index = folder.join("index.html");
+    let html = sh.read_file(&index)?;
+    let empty = r#"data-size="""#;
+    ensure!(html.contains(empty), "{} has no {empty}", index.display());
+    Ok(sh.write_file(index, html.replace(empty, &format!(r#"data-size="{size}""#)))?)
+}
+
+/// Prints the sizes of the files that every visitor loads.
+pub(crate) fn print_sizes(sh: &Shell) -> Result<()> {
+    let files = sh.read_dir("dist").context("`cargo xtask build` makes dist/")?;
+    println!("{:>9} {:>9}", "raw kB", "gzip kB");
+    for file in files.iter().filter(|file| file.is_file()) {
+        let bytes = sh.read_binary_file(file)?;
+        let [raw, gzip] = [bytes.len(), gzip_size(&bytes)?].map(|size| size as f64 / 1000.0);
+        println!("{raw:>9.1} {gzip:>9.1}  {}", file.file_name().unwrap_or_default().display());
+    }
+    Ok(())
+}
+
+fn read_module(sh: &Shell, folder: &Path) -> Result<Vec<u8>> {
+    Ok(sh.read_binary_file(&files_ending_in(sh, folder, ".wasm")?[0])?)
+}
+
+fn gzip_size(bytes: &[u8]) -> Result<usize> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+    encoder.write_all(bytes)?;
+    Ok(encoder.finish()?.len())
 }

@@ -1,0 +1,86 @@
+//! Comparisons with the real nats-server, by the scripts in `tests/conformance`: recorded cases, and random
+//! histories.
+
+use anyhow::{Result, anyhow};
+use clap::Args;
+use xshell::{Shell, cmd};
+
+use crate::requirements::{Requirement, require};
+use crate::tools;
+use crate::util::{build_binary, files_ending_in};
+
+/// Checks the recorded cases against the real server. On a busy machine it is sometimes slower than a case
+/// allows, so it gets three attempts; a wrong recording fails in all of them.
+pub(crate) fn real_server(sh: &Shell) -> Result<()> {
+    let (python, server) = (tools::python(sh)?, tools::nats_server(sh)?);
+    cmd!(sh, "{python} tests/conformance/check.py --nats-server {server} --jobs 4 --attempts 3")
+        .run()?;
+    Ok(())
+}
+
+/// Plays the recorded cases over the bridge, except those that need missing features. The bridge gets one
+/// attempt: a second could hide a race in it.
+pub(crate) fn bridge(sh: &Shell) -> Result<()> {
+    let (python, bridge) = (tools::python(sh)?, build_binary(sh, "bridge", "test")?);
+    let unsupported = sh.read_file("tests/conformance/unsupported.txt")?;
+    let mut cases = Vec::new();
+    for folder in sh.read_dir("tests/conformance/cases")? {
+        cases.extend(files_ending_in(sh, &folder, ".json")?);
+    }
+    cases.retain(|case| !unsupported.lines().any(|name| case.ends_with(format!("{name}.json"))));
+    println!("Playing {} cases over the bridge", cases.len());
+    let bridge = bridge.display();
+    let spawn = format!("'{bridge}' --topology {{topology}}");
+    let fault =
+        format!("'{bridge}' fault {{topology}} {{kind}} {{server}} {{from}} {{to}} {{stream}}");
+    // Neither the echo nor the error is to list hundreds of files.
+    cmd!(
+        sh,
+        "{python} tests/conformance/check.py --spawn {spawn} --ready READY --fault-cmd {fault}"
+    )
+    .args(["--jobs", "4", "--attempts", "1"])
+    .args(cases)
+    .quiet()
+    .run()
+    .map_err(|_| anyhow!("the bridge does not pass the recorded cases"))
+}
+
+/// The arguments of `cargo xtask versus`.
+#[derive(Args)]
+pub(crate) struct VersusArgs {
+    /// The number of histories
+    #[arg(long, default_value_t = 100)]
+    seeds: u64,
+    /// The seed of the first history
+    #[arg(long, default_value_t = 0)]
+    first: u64,
+    /// Begin no history after this many minutes
+    #[arg(long, default_value_t = 60)]
+    minutes: u64,
+    /// Fail if fewer histories were played [default: all of them]
+    #[arg(long, value_name = "N")]
+    at_least: Option<u64>,
+    /// Print differences as they are, without shrinking them to a case
+    #[arg(long)]
+    no_shrink: bool,
+}
+
+/// The histories of `cargo xtask test`. They contain a shutdown and a crash of a single server, a shutdown in
+/// a cluster, mirrors and sources, and take half a minute on an idle machine.
+pub(crate) const FIXED_HISTORIES: VersusArgs =
+    VersusArgs { seeds: 20, first: 728, minutes: 15, at_least: None, no_shrink: true };
+
+/// Plays random histories on the real server and on the engine, and fails if they differ.
+pub(crate) fn versus(sh: &Shell, args: &VersusArgs) -> Result<()> {
+    require(sh, &[Requirement::Python])?;
+    let (python, server) = (tools::python(sh)?, tools::nats_server(sh)?);
+    let replay = build_binary(sh, "replay", "test")?;
+    cmd!(sh, "{python} tests/conformance/versus.py --nats-server {server} --replay {replay}")
+        .arg(format!("--seeds={}", args.seeds))
+        .arg(format!("--first={}", args.first))
+        .arg(format!("--minutes={}", args.minutes))
+        .args(args.at_least.map(|count| format!("--at-least={count}")))
+        .args(args.no_shrink.then_some("--no-shrink"))
+        .run()?;
+    Ok(())
+}

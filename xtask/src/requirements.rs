@@ -1,0 +1,161 @@
+//! What tasks need on the machine: parts of Rust, Node, Python, a browser. Installs what is missing, as far
+//! as that is possible and allowed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::env;
+use std::io::{self, IsTerminal, Write};
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Error, Result, ensure};
+use xshell::{Shell, cmd};
+
+use crate::tools;
+use crate::util::{all, probe};
+
+/// The target for which the page is compiled.
+pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
+
+/// Something that a task or a test step needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Requirement {
+    /// rustfmt and Clippy.
+    Linters,
+    /// Rust's standard library for WebAssembly.
+    WasmTarget,
+    /// Node, with the packages of `package.json`.
+    Node,
+    /// Python, with nats-server and nats-py from PyPI.
+    Python,
+    /// Chromium or Chrome.
+    Browser,
+    /// The WebDriver of that browser.
+    ChromeDriver,
+}
+
+impl Requirement {
+    /// Returns the Debian packages that it needs and that this machine lacks.
+    fn missing_packages(self, sh: &Shell) -> &'static [&'static str] {
+        match self {
+            Self::Node if check_node(sh).is_err() => &["nodejs", "npm"],
+            Self::Python if tools::python(sh).is_err() => &["python3", "python3-pip"],
+            Self::Browser if browser().is_err() => &["chromium"],
+            Self::ChromeDriver if chromedriver().is_err() => &["chromium-driver"],
+            _ => &[],
+        }
+    }
+
+    /// Installs the parts that need no privileges. Fails if the requirement is not met afterwards.
+    fn set_up(self, sh: &Shell) -> Result<()> {
+        match self {
+            Self::Linters => {
+                let works = |tool| probe(cmd!(sh, "cargo {tool} --version")).is_some();
+                if !(works("fmt") && works("clippy")) {
+                    cmd!(sh, "rustup component add rustfmt clippy").run()?;
+                }
+            }
+            Self::WasmTarget => {
+                // Not asking rustup: a distribution's package may have installed it.
+                let libraries =
+                    cmd!(sh, "rustc --print target-libdir --target {WASM_TARGET}").read()?;
+                if !Path::new(&libraries).is_dir() {
+                    cmd!(sh, "rustup target add {WASM_TARGET}").run()?;
+                }
+            }
+            Self::Node => {
+                check_node(sh)?;
+                tools::node_packages(sh)?;
+            }
+            Self::Python => {
+                tools::python(sh)?;
+                tools::nats_server(sh)?;
+                tools::nats_py(sh)?;
+            }
+            Self::Browser => drop(browser()?),
+            Self::ChromeDriver => drop(chromedriver()?),
+        }
+        Ok(())
+    }
+}
+
+/// Installs what is missing. Returns the requirements that are still not met, each with the reason.
+pub(crate) fn install(sh: &Shell, requirements: &[Requirement]) -> BTreeMap<Requirement, Error> {
+    let requirements: BTreeSet<Requirement> = requirements.iter().copied().collect();
+    let packages: Vec<&str> =
+        requirements.iter().flat_map(|one| one.missing_packages(sh)).copied().collect();
+    if !packages.is_empty()
+        && let Err(error) = apt_install(sh, &packages)
+    {
+        eprintln!("Not installed: {}: {error:#}", packages.join(" "));
+    }
+    requirements.into_iter().filter_map(|one| Some((one, one.set_up(sh).err()?))).collect()
+}
+
+/// Installs what is missing, and fails unless all requirements are met afterwards.
+pub(crate) fn require(sh: &Shell, requirements: &[Requirement]) -> Result<()> {
+    all(install(sh, requirements).into_values().map(Err))
+}
+
+/// Installs system packages: at once for root, and for other users with sudo if they agree.
+fn apt_install(sh: &Shell, packages: &[&str]) -> Result<()> {
+    which::which("apt-get").ok().context("this system has no apt-get")?;
+    let is_root = probe(cmd!(sh, "id -u")).as_deref() == Some("0");
+    println!("These system packages are missing: {}", packages.join(" "));
+    if is_root {
+        println!("Installing them with apt-get.");
+    } else {
+        ensure!(confirm("Install them with sudo apt-get?")?, "sudo was not allowed");
+    }
+    let (program, args) = if is_root { ("env", None) } else { ("sudo", Some("env")) };
+    let apt_get = || cmd!(sh, "{program} {args...} DEBIAN_FRONTEND=noninteractive apt-get");
+    apt_get().arg("update").run()?;
+    apt_get().args(["install", "--yes", "--no-install-recommends"]).args(packages).run()?;
+    Ok(())
+}
+
+/// Asks a question at the terminal. Without a terminal the answer is no.
+fn confirm(question: &str) -> Result<bool> {
+    if !io::stdin().is_terminal() {
+        return Ok(false);
+    }
+    print!("{question} [y/N] ");
+    io::stdout().flush()?;
+    let mut answer = String::new();
+    io::stdin().read_line(&mut answer)?;
+    Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
+}
+
+fn check_node(sh: &Shell) -> Result<()> {
+    let check = "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)";
+    probe(cmd!(sh, "node -e {check}"))
+        .and(which::which("npm").ok().map(drop))
+        .context("Node.js 20 or later with npm is not on the PATH (https://nodejs.org)")
+}
+
+/// Returns the browser for the tests: `$CHROMIUM`, or a Chromium or Chrome in a usual place.
+pub(crate) fn browser() -> Result<PathBuf> {
+    if let Some(path) = env::var_os("CHROMIUM") {
+        return which::which(path).context("$CHROMIUM names no program");
+    }
+    let unix = [
+        "chromium",
+        "chromium-browser",
+        "google-chrome",
+        "google-chrome-stable",
+        "/Applications/Chromium.app/Contents/MacOS/Chromium",
+        "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    ];
+    let windows = ["ProgramFiles", "ProgramFiles(x86)", "LocalAppData"]
+        .into_iter()
+        .filter_map(env::var_os)
+        .map(|folder| Path::new(&folder).join(r"Google\Chrome\Application\chrome.exe"));
+    let mut candidates = unix.into_iter().map(PathBuf::from).chain(windows);
+    candidates
+        .find_map(|candidate| which::which(candidate).ok())
+        .context("neither Chromium nor Chrome was found; install one, or set $CHROMIUM")
+}
+
+/// Returns the browser's driver: `$CHROMEDRIVER`, or the one on the PATH.
+pub(crate) fn chromedriver() -> Result<PathBuf> {
+    which::which(env::var_os("CHROMEDRIVER").unwrap_or_else(|| "chromedriver".into()))
+        .context("ChromeDriver was not found; install it, or set $CHROMEDRIVER")
+}

@@ -1,0 +1,54 @@
+//! The code samples that lessons and the inspector show: Go is compiled, and the other languages run against
+//! the real nats-server.
+
+use std::path::Path;
+
+use anyhow::Result;
+use xshell::{Shell, cmd};
+
+use crate::util::{all, build_binary, files_ending_in, root};
+use crate::{clients, tools};
+
+const NATS_GO: &str = "github.com/nats-io/nats.go";
+const NATS_GO_VERSION: &str = "v1.53.1";
+
+/// Writes all samples as programs, and checks them.
+pub(crate) fn check(sh: &Shell) -> Result<()> {
+    let lesson = build_binary(sh, "lesson", "test")?;
+    let lessons = files_ending_in(sh, Path::new("lessons"), ".md")?;
+    let folder = root().join("target").join("samples");
+    cmd!(sh, "{lesson} programs {folder} {lessons...} tests/clients/samples.md").quiet().run()?;
+    all([compile_go(sh, &folder.join("go")), run_on_real_server(sh, &folder)])
+}
+
+fn run_on_real_server(sh: &Shell, folder: &Path) -> Result<()> {
+    let _snippets = sh.push_env("SNIPPETS", folder.join("rust.rs"));
+    let rust = clients::build_rust_client(sh, "snippets", false)?;
+    let server = tools::nats_server(sh)?;
+    clients::python_script(sh, "snippets.py")?.arg(server).arg(folder).arg(rust).run()?;
+    Ok(())
+}
+
+/// Compiles the Go samples against the real nats.go, or against our stub where that cannot be downloaded.
+fn compile_go(sh: &Shell, folder: &Path) -> Result<()> {
+    let go = tools::go(sh)?;
+    let _folder = sh.push_dir(folder);
+    let go = || {
+        cmd!(sh, "{go}")
+            .env("GOCACHE", tools::folder().join("go-cache"))
+            .env("GOTOOLCHAIN", "local")
+            .env("GOWORK", "off")
+    };
+    let module = format!("module samples\n\ngo 1.21\n\nrequire {NATS_GO} {NATS_GO_VERSION}\n");
+    sh.write_file("go.mod", &module)?;
+    let against = if go().args(["mod", "download", NATS_GO]).run().is_ok() {
+        format!("the real {NATS_GO} {NATS_GO_VERSION}")
+    } else {
+        let stub = root().join("tests/clients/go");
+        sh.write_file("go.mod", format!("{module}\nreplace {NATS_GO} => {stub:?}\n"))?;
+        format!("our STUB in tests/clients/go only: {NATS_GO} cannot be downloaded here")
+    };
+    go().args(["build", "-mod=mod", "./..."]).run()?;
+    println!("The Go samples compile against {against}.");
+    Ok(())
+}
