@@ -18,7 +18,7 @@ pub(crate) struct Clock {
 
 impl Clock {
     /// A clock that shows `now` now.
-    pub(crate) fn showing(now: Time) -> Self {
+    pub(crate) fn starting_at(now: Time) -> Self {
         Self { begun: Instant::now(), virtual_then: now }
     }
 

@@ -8,7 +8,7 @@ use windtunnel::kernel::{ProcId, Span, Time};
 use windtunnel::nats::time::{go_duration, rfc3339};
 use windtunnel::server::{ClientConn, Server};
 
-use super::engine::{Engine, Past, Socket};
+use super::engine::{ClosedConn, Engine, SocketStats};
 
 /// The default number of connections on a page.
 const LIMIT: i64 = 1_024;
@@ -36,10 +36,10 @@ enum Subs {
     Detail,
 }
 
-/// A connection that is listed.
-struct Listed<'a> {
+/// A connection in the list.
+struct ConnRow<'a> {
     client: &'a ClientConn,
-    socket: Option<Socket>,
+    socket: Option<SocketStats>,
     /// Since when it is over, and why it ended.
     over: Option<(Time, &'static str)>,
 }
@@ -58,31 +58,33 @@ pub(crate) fn connz(
     let query = parse(query)?;
     let mut all = Vec::new();
     if query.open {
-        let sockets: BTreeMap<ProcId, Socket> = engine.sockets().collect();
+        let sockets: BTreeMap<ProcId, SocketStats> = engine.sockets().collect();
         all.extend(server.router().clients().values().map(|client| {
             let socket = sockets.get(&client.peer).copied();
-            Listed { client, socket, over: None }
+            ConnRow { client, socket, over: None }
         }));
     }
     if query.closed {
         let (name, cluster) = (&server.config().name, &server.config().cluster);
-        let here = |past: &&Past| *past.site.server == **name && *past.site.cluster == **cluster;
-        let known: BTreeMap<u64, &Past> =
-            engine.past().filter(here).map(|past| (past.cid, past)).collect();
+        let here = |closed: &&ClosedConn| {
+            *closed.server_name.server == **name && *closed.server_name.cluster == **cluster
+        };
+        let known: BTreeMap<u64, &ClosedConn> =
+            engine.closed_conns().filter(here).map(|closed| (closed.cid, closed)).collect();
         all.extend(server.router().clients().past().map(|(at, client)| {
-            let past = known.get(&client.id);
-            let reason = past.map_or("Client Closed", |past| past.reason);
-            Listed { client, socket: past.map(|past| past.socket), over: Some((at, reason)) }
+            let closed = known.get(&client.id);
+            let reason = closed.map_or("Client Closed", |closed| closed.reason);
+            ConnRow { client, socket: closed.map(|closed| closed.socket), over: Some((at, reason)) }
         }));
     }
     sort(&mut all, &query.sort);
     let total = all.len();
     if let Some(cid) = query.cid {
-        all.retain(|listed| listed.client.id == cid);
+        all.retain(|row| row.client.id == cid);
     }
     let now = engine.world().now();
     let page_of = all.iter().skip(query.offset).take(query.limit);
-    let shown: Vec<Value> = page_of.map(|listed| connection(listed, now, query.subs)).collect();
+    let shown: Vec<Value> = page_of.map(|row| connection(row, now, query.subs)).collect();
     if let Some(page) = page.as_object_mut() {
         page.remove("server_name");
     }
@@ -95,21 +97,21 @@ pub(crate) fn connz(
 }
 
 /// Sorts a page: the largest first, but for numbers, times and reasons.
-fn sort(all: &mut [Listed<'_>], by: &str) {
-    all.sort_by_key(|listed| listed.client.id);
+fn sort(all: &mut [ConnRow<'_>], by: &str) {
+    all.sort_by_key(|row| row.client.id);
     match by {
         // The youngest first.
-        "uptime" => all.sort_by_key(|listed| Reverse(listed.client.since)),
-        "idle" => all.sort_by_key(|listed| listed.client.active),
-        "reason" => all.sort_by_key(|listed| listed.over.map(|(_, reason)| reason)),
-        "stop" => all.sort_by_key(|listed| Reverse(listed.over.map(|(at, _)| at))),
-        _ => all.sort_by_key(|listed| Reverse(rank(listed, by))),
+        "uptime" => all.sort_by_key(|row| Reverse(row.client.since)),
+        "idle" => all.sort_by_key(|row| row.client.active),
+        "reason" => all.sort_by_key(|row| row.over.map(|(_, reason)| reason)),
+        "stop" => all.sort_by_key(|row| Reverse(row.over.map(|(at, _)| at))),
+        _ => all.sort_by_key(|row| Reverse(rank(row, by))),
     }
 }
 
 /// Returns the number by which a page is sorted, largest first.
-fn rank(listed: &Listed<'_>, sort: &str) -> u64 {
-    let Listed { client, socket, .. } = listed;
+fn rank(row: &ConnRow<'_>, sort: &str) -> u64 {
+    let ConnRow { client, socket, .. } = row;
     let traffic = &client.traffic;
     match sort {
         "subs" => client.subs.len() as u64,
@@ -124,8 +126,8 @@ fn rank(listed: &Listed<'_>, sort: &str) -> u64 {
     }
 }
 
-fn connection(listed: &Listed<'_>, now: Time, subs: Subs) -> Value {
-    let Listed { client, socket, over } = listed;
+fn connection(row: &ConnRow<'_>, now: Time, subs: Subs) -> Value {
+    let ConnRow { client, socket, over } = row;
     let now = over.map_or(now, |(at, _)| at);
     let seconds = |since: Time| {
         let whole = now.since(since).as_nanos() / Span::secs(1).as_nanos();
@@ -157,8 +159,8 @@ fn connection(listed: &Listed<'_>, now: Time, subs: Subs) -> Value {
         shown["rtt"] = json!(go_duration(rtt.as_nanos()));
     }
     let options = &client.options;
-    let said = [("name", &options.name), ("lang", &options.lang), ("version", &options.version)];
-    for (key, value) in said {
+    let fields = [("name", &options.name), ("lang", &options.lang), ("version", &options.version)];
+    for (key, value) in fields {
         if let Some(text) = value {
             shown[key] = json!(text);
         }
@@ -277,13 +279,13 @@ mod tests {
     #[test]
     fn nonsense_is_refused_in_the_words_of_the_server() {
         assert_eq!(parse("sort=size"), Err("invalid sorting option: size".to_owned()));
-        let told = parse("sort=stop").unwrap_err();
-        assert_eq!(told, "sort by stop only valid on closed connections");
+        let message = parse("sort=stop").unwrap_err();
+        assert_eq!(message, "sort by stop only valid on closed connections");
         assert!(parse("sort=stop&state=closed").is_ok());
         assert_eq!(parse("state=shut"), Err("Error decoding state for shut".to_owned()));
-        let told = parse("limit=x").unwrap_err();
-        assert!(told.starts_with("Error decoding int for 'limit'"), "{told}");
-        let told = parse("subs=maybe").unwrap_err();
-        assert!(told.starts_with("Error decoding boolean for 'subs'"), "{told}");
+        let message = parse("limit=x").unwrap_err();
+        assert!(message.starts_with("Error decoding int for 'limit'"), "{message}");
+        let message = parse("subs=maybe").unwrap_err();
+        assert!(message.starts_with("Error decoding boolean for 'subs'"), "{message}");
     }
 }

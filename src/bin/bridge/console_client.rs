@@ -5,6 +5,7 @@
 use std::rc::Rc;
 use std::time::Duration;
 
+use anyhow::{Result, bail};
 use tokio::time::{Instant, timeout_at};
 use windtunnel::console::{Session, State};
 use windtunnel::world::{ClientSpec, Input};
@@ -14,29 +15,26 @@ use super::serve::Bridge;
 /// The time for which a line that listens is run.
 const LISTEN: Duration = Duration::from_secs(2);
 /// The time after which any other line is given up.
-const LIMIT: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Has a line typed, and waits for it. What it prints.
-///
-/// # Errors
-/// If no application can type it.
-pub(crate) async fn types(bridge: &Rc<Bridge>, line: &str) -> Result<String, String> {
+/// Runs a line as the application that its prompt names, and returns its output.
+pub(crate) async fn run_line(bridge: &Rc<Bridge>, line: &str) -> Result<String> {
     let name = match line.split_once('>') {
         Some((name, _)) if !name.contains(' ') => name,
-        _ => return Err(format!("who types {line:?}? 'app> nats …' says so")),
+        _ => bail!("{line:?} must begin with an application's name, as in 'app> nats …'"),
     };
-    join(bridge, name)?;
+    ensure_client(bridge, name)?;
     // At the console sits 'cli'; whoever else types is an application.
     let mut session = Session::new("cli");
     let inputs = session.enter(line, bridge.engine.borrow().world());
     if session.take_beginning().is_some() {
-        return Err("the bridge keeps the world that it has".to_owned());
+        bail!("the bridge keeps the world that it has");
     }
-    give(bridge, inputs)?;
+    inputs.iter().try_for_each(|input| bridge.apply_input(input))?;
     let began = Instant::now();
     loop {
         let inputs = session.poll(bridge.engine.borrow().world());
-        give(bridge, inputs)?;
+        inputs.iter().try_for_each(|input| bridge.apply_input(input))?;
         let (text, state) = {
             let engine = bridge.engine.borrow();
             let Some(entry) = session.entries().last() else { return Ok(String::new()) };
@@ -47,29 +45,24 @@ pub(crate) async fn types(bridge: &Rc<Bridge>, line: &str) -> Result<String, Str
         let end = match state {
             State::Done | State::Failed => return Ok(text),
             State::Listening => began + LISTEN,
-            State::Running | State::NotYet => began + LIMIT,
+            State::Running | State::NotYet => began + TIMEOUT,
         };
-        if timeout_at(end, bridge.turned()).await.is_err() {
+        if timeout_at(end, bridge.polled()).await.is_err() {
             return Ok(text);
         }
     }
 }
 
-/// An application of this name is there.
-fn join(bridge: &Bridge, name: &str) -> Result<(), String> {
+/// Adds an application with this name, unless there is one.
+fn ensure_client(bridge: &Bridge, name: &str) -> Result<()> {
     if bridge.engine.borrow().world().process(name).is_some() {
         return Ok(());
     }
-    let cluster = bridge.sites().first().map(|site| site.cluster.clone()).unwrap_or_default();
+    let cluster = bridge
+        .server_names()
+        .first()
+        .map(|server_name| server_name.cluster.clone())
+        .unwrap_or_default();
     let spec = ClientSpec { name: name.to_owned(), cluster, ..ClientSpec::default() };
-    give(bridge, vec![Input::AddClient(spec)])
-}
-
-fn give(bridge: &Bridge, inputs: Vec<Input>) -> Result<(), String> {
-    for input in inputs {
-        let given = bridge.engine.borrow_mut().give(&input);
-        bridge.wake();
-        given.map_err(|error| error.to_string())?;
-    }
-    Ok(())
+    bridge.apply_input(&Input::AddClient(spec))
 }

@@ -1,16 +1,21 @@
-//! Orders to a bridge that runs: `bridge fault FILE KIND SERVER FROM TO STREAM` asks the bridge that serves
-//! this topology file for a fault, and returns when it is complete. Any other KIND is a fault of the
-//! console's, such as `bridge fault FILE slow-disk us/n1 50ms`. `bridge type FILE LINE` has a line typed.
+//! The control port of a running bridge. `bridge fault FILE KIND SERVER FROM TO STREAM` asks the bridge that
+//! serves this topology file for a fault, and returns when it is complete. Any other KIND is a fault of the
+//! console, such as `bridge fault FILE slow-disk us/n1 50ms`. `bridge type FILE LINE` runs a console line.
+//!
+//! The port is on the loopback interface, and its address is in `FILE.control`. A connection carries one line
+//! of JSON in each direction.
 
+use std::fs;
 use std::io::{self, BufRead, BufReader, Write};
-use std::os::unix::net::UnixStream;
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
 
+use anyhow::{Context, Error, Result, bail};
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt};
-use tokio::net::UnixListener;
+use tokio::net::TcpListener;
 use tokio::task::spawn_local;
 use tokio::time::{sleep, timeout};
 use windtunnel::console;
@@ -19,16 +24,16 @@ use windtunnel::world::Input;
 use windtunnel::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, STOP};
 
 use super::console_client;
-use super::engine::Site;
+use super::engine::ServerName;
 use super::serve::Bridge;
 
 /// The faults with names of their own.
 const KINDS: [&str; 6] =
     ["stop_server", "kill_server", "start_server", "cut_link", "restore_link", "corrupt_message"];
 /// The time after which a fault is given up.
-const LIMIT: Duration = Duration::from_secs(50);
-/// After it, the time that news needs to get around, as a real cluster is given it.
-const SETTLE: Duration = Duration::from_millis(300);
+const TIMEOUT: Duration = Duration::from_secs(50);
+/// The pause after a fault, in which all servers learn of it. Tests grant a real cluster the same.
+const GRACE: Duration = Duration::from_millis(300);
 
 #[derive(Debug, Serialize, Deserialize)]
 struct Fault {
@@ -39,215 +44,169 @@ struct Fault {
     stream: String,
 }
 
-/// A command for the bridge.
+/// A request to a running bridge.
 #[derive(Debug, Serialize, Deserialize)]
-enum Order {
+enum Request {
     Fault(Fault),
-    /// A fault in the words of the console.
-    Line(String),
-    /// A simulated application is to type this line.
+    /// A `fault` line of the console.
+    ConsoleFault(String),
+    /// A console line for a simulated application.
     Type(String),
 }
 
-/// The result of a command.
-#[derive(Debug, Serialize, Deserialize)]
-struct Answer {
-    /// The text to print.
-    text: String,
-    /// Why it did not come about.
-    error: Option<String>,
+/// The text to print, or an error message.
+type Response = Result<String, String>;
+
+fn address_file(topology: &Path) -> PathBuf {
+    topology.with_added_extension("control")
 }
 
-fn socket(topology: &Path) -> PathBuf {
-    let mut path = topology.as_os_str().to_owned();
-    path.push(".control");
-    path.into()
-}
-
-/// Asks the bridge that serves `topology` for a fault.
-///
-/// # Errors
-/// Why it did not come about.
-pub(crate) fn fault(words: &[String]) -> Result<(), String> {
-    let [topology, kind, rest @ ..] = words else {
-        return Err("usage: bridge fault TOPOLOGY_FILE KIND SERVER FROM TO STREAM".to_owned());
+/// Runs `bridge fault`.
+pub(crate) fn fault_command(args: &[String]) -> Result<()> {
+    let [topology, kind, rest @ ..] = args else {
+        bail!("usage: bridge fault TOPOLOGY_FILE KIND SERVER FROM TO STREAM");
     };
-    let word = |n: usize| rest.get(n).cloned().unwrap_or_default();
-    let order = if KINDS.contains(&&**kind) {
-        let (server, from, to, stream) = (word(0), word(1), word(2), word(3));
-        Order::Fault(Fault { kind: kind.clone(), server, from, to, stream })
+    let request = if KINDS.contains(&kind.as_str()) {
+        let [server, from, to, stream] =
+            std::array::from_fn(|n| rest.get(n).cloned().unwrap_or_default());
+        Request::Fault(Fault { kind: kind.clone(), server, from, to, stream })
     } else {
-        Order::Line(format!("fault {kind} {}", rest.join(" ")))
+        Request::ConsoleFault(format!("fault {kind} {}", rest.join(" ")))
     };
-    ask(topology, &order).map(|_| ())
+    send(topology, &request).map(drop)
 }
 
-/// Has the bridge that serves `topology` type a line, and prints what comes of it.
-///
-/// # Errors
-/// Why it did not come about.
-pub(crate) fn types(words: &[String]) -> Result<(), String> {
-    let [topology, line] = words else {
-        return Err("usage: bridge type TOPOLOGY_FILE 'APP> nats ...'".to_owned());
-    };
-    println!("{}", ask(topology, &Order::Type(line.clone()))?);
+/// Runs `bridge type`.
+pub(crate) fn type_command(args: &[String]) -> Result<()> {
+    let [topology, line] = args else { bail!("usage: bridge type TOPOLOGY_FILE 'APP> nats ...'") };
+    println!("{}", send(topology, &Request::Type(line.clone()))?);
     Ok(())
 }
 
-fn ask(topology: &str, order: &Order) -> Result<String, String> {
-    let path = socket(Path::new(topology));
-    let told = |error: io::Error| format!("no bridge at {}: {error}", path.display());
-    let mut stream = UnixStream::connect(&path).map_err(told)?;
-    let line = serde_json::to_string(order).map_err(|error| error.to_string())?;
-    stream.write_all(format!("{line}\n").as_bytes()).map_err(told)?;
-    let mut answer = String::new();
-    BufReader::new(stream).read_line(&mut answer).map_err(told)?;
-    let Ok(Answer { text, error }) = serde_json::from_str(answer.trim()) else {
-        return Err("the bridge ended".to_owned());
-    };
-    error.map_or(Ok(text), Err)
+/// Sends a request to the bridge that serves a topology file, and waits for the response.
+fn send(topology: &str, request: &Request) -> Result<String> {
+    let mut stream = fs::read_to_string(address_file(Path::new(topology)))
+        .and_then(TcpStream::connect)
+        .with_context(|| format!("no bridge serves {topology}"))?;
+    writeln!(stream, "{}", serde_json::to_string(request)?)?;
+    let mut line = String::new();
+    BufReader::new(stream).read_line(&mut line)?;
+    let response: Response = serde_json::from_str(&line).context("the bridge did not answer")?;
+    response.map_err(Error::msg)
 }
 
-/// Takes orders from now on, several at a time.
-///
-/// # Errors
-/// That the socket beside the topology file cannot be made.
-pub(crate) fn serve(bridge: &Rc<Bridge>, topology: &Path) -> io::Result<()> {
-    let path = socket(topology);
-    // Of an earlier bridge that was killed.
-    let _ = std::fs::remove_file(&path);
-    let listener = UnixListener::bind(&path)?;
+/// Opens the control port, and serves its requests concurrently.
+pub(crate) async fn serve(bridge: &Rc<Bridge>, topology: &Path) -> io::Result<()> {
+    let listener = TcpListener::bind(("127.0.0.1", 0)).await?;
+    fs::write(address_file(topology), listener.local_addr()?.to_string())?;
     let bridge = Rc::clone(bridge);
     spawn_local(async move {
-        while let Ok((mut stream, _)) = listener.accept().await {
-            let bridge = Rc::clone(&bridge);
-            spawn_local(async move {
-                let mut line = String::new();
-                let (reader, mut writer) = stream.split();
-                if tokio::io::BufReader::new(reader).read_line(&mut line).await.is_err() {
-                    return;
-                }
-                let answer = match serde_json::from_str(&line) {
-                    Ok(Order::Fault(fault)) => {
-                        carry_out(&bridge, &fault).await.map(|()| String::new())
-                    }
-                    Ok(Order::Line(line)) => {
-                        console_fault(&bridge, &line).await.map(|()| String::new())
-                    }
-                    Ok(Order::Type(line)) => console_client::types(&bridge, &line).await,
-                    Err(why) => Err(why.to_string()),
-                };
-                let answer = match answer {
-                    Ok(text) => Answer { text, error: None },
-                    Err(why) => Answer { text: String::new(), error: Some(why) },
-                };
-                let answer = serde_json::to_string(&answer).unwrap_or_default();
-                // Who does not wait for the answer does not get it.
-                let _ = writer.write_all(format!("{answer}\n").as_bytes()).await;
-            });
+        while let Ok((stream, _)) = listener.accept().await {
+            spawn_local(respond(Rc::clone(&bridge), stream));
         }
     });
     Ok(())
 }
 
-async fn carry_out(bridge: &Rc<Bridge>, fault: &Fault) -> Result<(), String> {
+async fn respond(bridge: Rc<Bridge>, mut stream: tokio::net::TcpStream) -> Result<()> {
+    let mut line = String::new();
+    tokio::io::BufReader::new(&mut stream).read_line(&mut line).await?;
+    let result = match serde_json::from_str(&line)? {
+        Request::Fault(fault) => named_fault(&bridge, &fault).await.map(|()| String::new()),
+        Request::ConsoleFault(line) => console_fault(&bridge, &line).await.map(|()| String::new()),
+        Request::Type(line) => console_client::run_line(&bridge, &line).await,
+    };
+    let response: Response = result.map_err(|error| format!("{error:#}"));
+    Ok(stream.write_all(format!("{}\n", serde_json::to_string(&response)?).as_bytes()).await?)
+}
+
+/// Applies one of the [`KINDS`] of faults.
+async fn named_fault(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
     let done = async {
         match fault.kind.as_str() {
             "stop_server" | "kill_server" => stop(bridge, fault).await,
             "start_server" => start(bridge, fault).await,
             "cut_link" | "restore_link" => link(bridge, fault).await,
             "corrupt_message" => {
-                let process = site(bridge, &fault.server)?.process();
-                give(bridge, &CORRUPT_MESSAGE.of(process, Some(fault.stream.clone())))
+                let process = find_server(bridge, &fault.server)?.process();
+                bridge.apply_input(&CORRUPT_MESSAGE.of(process, Some(fault.stream.clone())))
             }
-            other => Err(format!("there is no fault {other:?}; there are {}", KINDS.join(", "))),
+            other => bail!("there is no fault {other:?}; there are {}", KINDS.join(", ")),
         }
     };
-    timeout(LIMIT, done)
-        .await
-        .unwrap_or_else(|_| Err("the fault does not come to an end".to_owned()))?;
-    sleep(SETTLE).await;
+    timeout(TIMEOUT, done).await.context("the fault does not complete")??;
+    sleep(GRACE).await;
     Ok(())
 }
 
-/// Carries out a fault in the words of the console. The ports of servers that die by it close, those of
+/// Applies a `fault` line of the console. The ports of servers that die by it close, those of
 /// servers that live again open.
-async fn console_fault(bridge: &Rc<Bridge>, line: &str) -> Result<(), String> {
-    let parsed = console::parse(line).map_err(|why| why.to_string())?;
-    let console::Parsed::Run(parsed) = parsed else { return Err(format!("{line:?} does nothing")) };
-    let fault =
-        console::Change::read(&parsed).ok_or_else(|| format!("{line:?} does nothing"))??;
-    let inputs = fault.inputs(bridge.engine.borrow().world())?;
+async fn console_fault(bridge: &Rc<Bridge>, line: &str) -> Result<()> {
+    let parsed = console::parse(line)?;
+    let console::Parsed::Run(parsed) = parsed else { bail!("{line:?} does nothing") };
+    let fault = console::Change::read(&parsed)
+        .with_context(|| format!("{line:?} does nothing"))?
+        .map_err(Error::msg)?;
+    let inputs = fault.inputs(bridge.engine.borrow().world()).map_err(Error::msg)?;
     for input in &inputs {
-        give(bridge, input)?;
+        bridge.apply_input(input)?;
     }
-    bridge.turned().await;
-    for site in bridge.sites() {
-        if bridge.engine.borrow().state(&site.process()) == Some(ProcState::Down) {
-            bridge.close_port(&site);
+    bridge.polled().await;
+    for server_name in bridge.server_names() {
+        if bridge.engine.borrow().state(&server_name.process()) == Some(ProcState::Down) {
+            bridge.close_port(&server_name);
         } else {
-            bridge.reopen_port(&site).await.map_err(|error| error.to_string())?;
+            bridge.reopen_port(&server_name).await?;
         }
     }
-    sleep(SETTLE).await;
+    sleep(GRACE).await;
     Ok(())
 }
 
-fn site(bridge: &Bridge, server: &str) -> Result<Site, String> {
-    let sites = bridge.sites();
-    let found = sites.iter().find(|site| site.server == server).cloned();
-    found.ok_or_else(|| {
-        let names: Vec<&str> = sites.iter().map(|site| &*site.server).collect();
+fn find_server(bridge: &Bridge, server: &str) -> Result<ServerName> {
+    let server_names = bridge.server_names();
+    let found = server_names.iter().find(|server_name| server_name.server == server).cloned();
+    found.with_context(|| {
+        let names: Vec<&str> =
+            server_names.iter().map(|server_name| &*server_name.server).collect();
         format!("there is no server {server:?}; there are {}", names.join(", "))
     })
 }
 
-async fn stop(bridge: &Rc<Bridge>, fault: &Fault) -> Result<(), String> {
-    let site = site(bridge, &fault.server)?;
-    bridge.close_port(&site);
-    let process = site.process();
-    give(
-        bridge,
-        &match fault.kind.as_str() {
-            "stop_server" => STOP.at(process.clone()),
-            _ => CRASH.at(process.clone()),
-        },
-    )?;
+async fn stop(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
+    let server_name = find_server(bridge, &fault.server)?;
+    bridge.close_port(&server_name);
+    let process = server_name.process();
+    bridge.apply_input(&match fault.kind.as_str() {
+        "stop_server" => STOP.at(process.clone()),
+        _ => CRASH.at(process.clone()),
+    })?;
     while bridge.engine.borrow().state(&process) != Some(ProcState::Down) {
-        bridge.turned().await;
+        bridge.polled().await;
     }
     Ok(())
 }
 
-async fn start(bridge: &Rc<Bridge>, fault: &Fault) -> Result<(), String> {
-    let site = site(bridge, &fault.server)?;
-    give(bridge, &Input::Restart { process: site.process() })?;
-    while !bridge.engine.borrow().has_settled() {
-        bridge.turned().await;
+async fn start(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
+    let server_name = find_server(bridge, &fault.server)?;
+    bridge.apply_input(&Input::Restart { process: server_name.process() })?;
+    while !bridge.engine.borrow().is_ready() {
+        bridge.polled().await;
     }
-    bridge.reopen_port(&site).await.map_err(|error| error.to_string())
+    Ok(bridge.reopen_port(&server_name).await?)
 }
 
 /// Cuts the link between two clusters so that it stays cut, or heals it.
-async fn link(bridge: &Rc<Bridge>, fault: &Fault) -> Result<(), String> {
+async fn link(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
     let (a, b) = (fault.from.clone(), fault.to.clone());
     let cut = fault.kind == "cut_link";
-    give(
-        bridge,
-        &if cut {
-            CUT.between(a.clone(), b.clone())
-        } else {
-            Input::Heal { a: a.clone(), b: b.clone() }
-        },
-    )?;
-    while bridge.engine.borrow().are_joined(&a, &b) == cut {
-        bridge.turned().await;
+    bridge.apply_input(&if cut {
+        CUT.between(a.clone(), b.clone())
+    } else {
+        Input::Heal { a: a.clone(), b: b.clone() }
+    })?;
+    while bridge.engine.borrow().are_linked(&a, &b) == cut {
+        bridge.polled().await;
     }
     Ok(())
-}
-
-fn give(bridge: &Bridge, input: &Input) -> Result<(), String> {
-    let given = bridge.engine.borrow_mut().give(input);
-    bridge.wake();
-    given.map_err(|error| error.to_string())
 }

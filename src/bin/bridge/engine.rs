@@ -23,21 +23,21 @@ const KEEP_EVENTS: usize = 256;
 /// The time before today at which a world begins, so that it has settled when the first client comes.
 const HEAD_START: Span = Span::secs(10);
 /// The time that the servers get to find each other.
-const SETTLE_LIMIT: Span = Span::secs(60);
+const READY_TIMEOUT: Span = Span::secs(60);
 /// After so many steps the sockets get their turn.
-const STEPS_A_TURN: u32 = 8_192;
+const STEPS_PER_POLL: u32 = 8_192;
 /// A client that leaves so many bytes unread is given up, as nats-server does (`max_pending`).
 pub(crate) const MAX_PENDING: usize = 64 << 20;
 
-/// A server of the world.
+/// The full name of a simulated server.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Site {
+pub(crate) struct ServerName {
     pub(crate) cluster: String,
     pub(crate) server: String,
 }
 
-impl Site {
-    /// The name of its process.
+impl ServerName {
+    /// Returns the name of its process.
     pub(crate) fn process(&self) -> String {
         format!("{}/{}", self.cluster, self.server)
     }
@@ -45,18 +45,18 @@ impl Site {
 
 /// A connection that is over, as far as the server inside does not know of it.
 #[derive(Debug, Clone)]
-pub(crate) struct Past {
-    pub(crate) site: Site,
+pub(crate) struct ClosedConn {
+    pub(crate) server_name: ServerName,
     /// Its number on its server.
     pub(crate) cid: u64,
-    pub(crate) socket: Socket,
+    pub(crate) socket: SocketStats,
     /// Why it ended, in nats-server's words.
     pub(crate) reason: &'static str,
 }
 
 /// The facts about a client's socket.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Socket {
+pub(crate) struct SocketStats {
     pub(crate) peer: SocketAddr,
     /// Bytes that wait for it.
     pub(crate) pending: usize,
@@ -65,14 +65,14 @@ pub(crate) struct Socket {
 }
 
 /// The maximum number of closed connections that are remembered.
-const PAST: usize = 1_000;
+const MAX_CLOSED: usize = 1_000;
 
 /// The name of a client's connection in the world.
-pub(crate) type Id = usize;
+pub(crate) type ConnId = usize;
 
 /// A client outside, and its place in the world.
 struct Conn {
-    site: Site,
+    server_name: ServerName,
     /// Its process in the world.
     name: String,
     process: ProcId,
@@ -97,28 +97,28 @@ struct Conn {
     closed: Rc<Notify>,
 }
 
-/// The result of a turn.
-pub(crate) struct Turn {
+/// The result of [`Engine::poll`].
+pub(crate) struct PollResult {
     /// True if more can be done at once.
     pub(crate) more: bool,
     /// The time at which the next thing is due.
     pub(crate) next: Option<Instant>,
     /// The connections whose sockets are full.
-    pub(crate) blocked: Vec<(Id, Rc<OwnedWriteHalf>)>,
+    pub(crate) blocked: Vec<(ConnId, Rc<OwnedWriteHalf>)>,
     /// The events of connections, for the log.
-    pub(crate) news: Vec<String>,
+    pub(crate) log_lines: Vec<String>,
 }
 
 impl Conn {
-    fn socket(&self) -> Socket {
-        Socket { peer: self.peer, pending: self.out.len() - self.sent, rtt: self.rtt }
+    fn socket(&self) -> SocketStats {
+        SocketStats { peer: self.peer, pending: self.out.len() - self.sent, rtt: self.rtt }
     }
 }
 
 /// Why a server closes a connection to which it says this, in the words of its monitoring; none if it
 /// does not close it.
-fn reason(said: &str) -> Option<&'static str> {
-    match said {
+fn reason(error: &str) -> Option<&'static str> {
+    match error {
         "Unknown Protocol Operation" | "Parser Error" => Some("Protocol Violation"),
         "Maximum Payload Violation" => Some("Maximum Message Payload Exceeded"),
         "Maximum Control Line Exceeded" => Some("Maximum Control Line Exceeded"),
@@ -132,12 +132,12 @@ pub(crate) struct Engine {
     world: World,
     clock: Clock,
     conns: Vec<Option<Conn>>,
-    free: Vec<Id>,
+    free: Vec<ConnId>,
     /// Processes whose connections are over, by server: the next clients take their places.
-    idle: BTreeMap<Site, Vec<String>>,
+    idle: BTreeMap<ServerName, Vec<String>>,
     /// The number of processes for clients.
     wires: usize,
-    past: VecDeque<Past>,
+    closed_conns: VecDeque<ClosedConn>,
     pub(crate) total_connections: u64,
     pub(crate) slow_consumers: u64,
     pub(crate) out_messages: u64,
@@ -154,28 +154,28 @@ impl Engine {
         topology.start = Time(today().0.saturating_sub(HEAD_START.0));
         let world = World::with_memory(topology, Some(KEEP_EVENTS))?;
         let mut engine = Self {
-            clock: Clock::showing(world.now()),
+            clock: Clock::starting_at(world.now()),
             world,
             conns: Vec::new(),
             free: Vec::new(),
             idle: BTreeMap::new(),
             wires: 0,
-            past: VecDeque::new(),
+            closed_conns: VecDeque::new(),
             total_connections: 0,
             slow_consumers: 0,
             out_messages: 0,
             out_bytes: 0,
         };
-        let limit = engine.world.now() + SETTLE_LIMIT;
-        while !engine.has_settled() && engine.world.now() < limit {
+        let limit = engine.world.now() + READY_TIMEOUT;
+        while !engine.is_ready() && engine.world.now() < limit {
             engine.world.run_until(engine.world.now() + Span::millis(50));
         }
         engine.world.run_until(today());
-        engine.clock = Clock::showing(engine.world.now());
+        engine.clock = Clock::starting_at(engine.world.now());
         Ok(engine)
     }
 
-    /// The world, to look at.
+    /// Returns the world.
     pub(crate) fn world(&self) -> &World {
         &self.world
     }
@@ -184,7 +184,7 @@ impl Engine {
     ///
     /// # Errors
     /// What about it makes no sense.
-    pub(crate) fn give(&mut self, input: &Input) -> Result<(), InputError> {
+    pub(crate) fn apply_input(&mut self, input: &Input) -> Result<(), InputError> {
         // Time passes up to now, or to what is due before and has yet to happen.
         self.world.idle_until(self.clock.now());
         self.world.give(input).map(|_| ())
@@ -196,27 +196,27 @@ impl Engine {
     /// Why it cannot.
     pub(crate) fn open(
         &mut self,
-        site: &Site,
+        server_name: &ServerName,
         peer: SocketAddr,
         writer: OwnedWriteHalf,
-    ) -> Result<(Id, Rc<Notify>), InputError> {
-        let name = match self.idle.get_mut(site).and_then(Vec::pop) {
+    ) -> Result<(ConnId, Rc<Notify>), InputError> {
+        let name = match self.idle.get_mut(server_name).and_then(Vec::pop) {
             Some(name) => {
-                self.give(&Input::Restart { process: name.clone() })?;
+                self.apply_input(&Input::Restart { process: name.clone() })?;
                 name
             }
             None => {
                 self.wires += 1;
                 let name = format!("client-{}", self.wires);
-                let spec = ClientSpec::wire(&name, &site.cluster, Some(&site.server));
-                self.give(&Input::AddClient(spec))?;
+                let spec = ClientSpec::wire(&name, &server_name.cluster, Some(&server_name.server));
+                self.apply_input(&Input::AddClient(spec))?;
                 name
             }
         };
         self.total_connections += 1;
         let closed = Rc::new(Notify::new());
         let conn = Conn {
-            site: site.clone(),
+            server_name: server_name.clone(),
             process: self.world.process(&name).unwrap_or(ProcId(u32::MAX)),
             name,
             peer,
@@ -240,65 +240,66 @@ impl Engine {
         Ok((id, closed))
     }
 
-    /// A client has sent something.
-    pub(crate) fn bytes(&mut self, id: Id, bytes: &[u8]) {
+    /// Passes the bytes that a client has sent to its server.
+    pub(crate) fn receive(&mut self, id: ConnId, bytes: &[u8]) {
         let now = self.clock.now();
         let Some(Some(conn)) = self.conns.get_mut(id) else { return };
         conn.rtt.get_or_insert(now.since(conn.opened));
         let input = Input::Bytes { client: conn.name.clone(), bytes: bytes.to_vec() };
         // Only a client that is not there could be refused.
-        let _ = self.give(&input);
+        let _ = self.apply_input(&input);
     }
 
-    /// A client is gone.
-    pub(crate) fn hang_up(&mut self, id: Id) {
+    /// Closes a client's connection in the world.
+    pub(crate) fn disconnect(&mut self, id: ConnId) {
         let Some(conn) = self.conns.get_mut(id).and_then(Option::take) else { return };
         self.free.push(id);
-        self.past.push_back(Past {
-            site: conn.site.clone(),
+        self.closed_conns.push_back(ClosedConn {
+            server_name: conn.server_name.clone(),
             cid: conn.cid,
             socket: conn.socket(),
             reason: conn.reason.unwrap_or("Client Closed"),
         });
-        if self.past.len() > PAST {
-            self.past.pop_front();
+        if self.closed_conns.len() > MAX_CLOSED {
+            self.closed_conns.pop_front();
         }
-        let _ = self.give(&CRASH.at(conn.name.clone()));
-        self.idle.entry(conn.site).or_default().push(conn.name);
+        let _ = self.apply_input(&CRASH.at(conn.name.clone()));
+        self.idle.entry(conn.server_name).or_default().push(conn.name);
     }
 
-    /// Lets happen what is due, and writes what the servers say.
-    pub(crate) fn turn(&mut self) -> Turn {
+    /// Runs the events that are due, and writes what the servers send.
+    pub(crate) fn poll(&mut self) -> PollResult {
         let now = self.clock.now();
         let mut steps = 0;
-        while steps < STEPS_A_TURN && self.world.next_at().is_some_and(|at| at <= now) {
+        while steps < STEPS_PER_POLL && self.world.next_at().is_some_and(|at| at <= now) {
             self.world.step();
             steps += 1;
         }
-        let mut turn = Turn { more: false, next: None, blocked: Vec::new(), news: Vec::new() };
+        let mut result =
+            PollResult { more: false, next: None, blocked: Vec::new(), log_lines: Vec::new() };
         for id in 0..self.conns.len() {
-            self.take_out(id, &mut turn);
+            self.collect_output(id, &mut result);
             if let Some(writer) = self.flush(id) {
-                turn.blocked.push((id, writer));
+                result.blocked.push((id, writer));
             }
         }
         let next = self.world.next_at();
-        turn.more = next.is_some_and(|at| at <= now);
-        turn.next = next.map(|at| self.clock.instant(at));
-        turn
+        result.more = next.is_some_and(|at| at <= now);
+        result.next = next.map(|at| self.clock.instant(at));
+        result
     }
 
-    /// Takes what the server has said to a client out of the world.
-    fn take_out(&mut self, id: Id, turn: &mut Turn) {
+    /// Collects what the server has sent to a client.
+    fn collect_output(&mut self, id: ConnId, result: &mut PollResult) {
         let Some(Some(conn)) = self.conns.get_mut(id) else { return };
         let Some(wire) = self.world.wire(conn.process) else { return };
         conn.closing |= wire.is_closed();
-        let said = wire.said_since(conn.read);
-        if said.is_empty() {
+        let ops = wire.said_since(conn.read);
+        if ops.is_empty() {
             return;
         }
-        conn.read += said.len();
-        for op in said {
+        conn.read += ops.len();
+        for op in ops {
             match op {
                 ServerOp::Info(info) => {
                     let mut info = info.clone();
@@ -306,7 +307,8 @@ impl Engine {
                     if !info.connect_info {
                         let cid = info.client_id;
                         conn.cid = cid;
-                        turn.news
+                        result
+                            .log_lines
                             .push(format!("{} - cid:{cid} - Client connection created", conn.peer));
                     }
                     write_server_op(&ServerOp::Info(info), &mut conn.out);
@@ -325,7 +327,7 @@ impl Engine {
         }
         if conn.out.len() - conn.sent > MAX_PENDING {
             let peer = conn.peer;
-            turn.news.push(format!(
+            result.log_lines.push(format!(
                 "{peer} - Slow Consumer Detected: MaxPending of {MAX_PENDING} Exceeded"
             ));
             self.slow_consumers += 1;
@@ -340,7 +342,7 @@ impl Engine {
 
     /// Writes as much as a client's socket takes. Returns the socket if it is full and no task
     /// waits for it yet.
-    fn flush(&mut self, id: Id) -> Option<Rc<OwnedWriteHalf>> {
+    fn flush(&mut self, id: ConnId) -> Option<Rc<OwnedWriteHalf>> {
         let conn = self.conns.get_mut(id)?.as_mut()?;
         let writer = conn.writer.as_ref()?;
         let mut full = false;
@@ -376,8 +378,8 @@ impl Engine {
         full.then(|| Rc::clone(writer))
     }
 
-    /// A client's socket takes more.
-    pub(crate) fn unblock(&mut self, id: Id, writer: &Rc<OwnedWriteHalf>) {
+    /// Resumes writing to a client whose socket was full.
+    pub(crate) fn unblock(&mut self, id: ConnId, writer: &Rc<OwnedWriteHalf>) {
         if let Some(Some(conn)) = self.conns.get_mut(id)
             && conn.writer.as_ref().is_some_and(|own| Rc::ptr_eq(own, writer))
         {
@@ -390,19 +392,19 @@ impl Engine {
         self.conns.iter().flatten().count()
     }
 
-    /// The sockets of the clients, by their processes.
-    pub(crate) fn sockets(&self) -> impl Iterator<Item = (ProcId, Socket)> {
+    /// Returns the sockets of the clients, by their processes.
+    pub(crate) fn sockets(&self) -> impl Iterator<Item = (ProcId, SocketStats)> {
         self.conns.iter().flatten().map(|conn| (conn.process, conn.socket()))
     }
 
-    /// Connections that are over, oldest first; the last ones only.
-    pub(crate) fn past(&self) -> impl Iterator<Item = &Past> {
-        self.past.iter()
+    /// Returns the most recently closed connections, oldest first.
+    pub(crate) fn closed_conns(&self) -> impl Iterator<Item = &ClosedConn> {
+        self.closed_conns.iter()
     }
 
     /// Returns whether the routes and leaf links between the servers that run are up and, where most of a
     /// cluster's servers run, its meta group has a leader.
-    pub(crate) fn has_settled(&self) -> bool {
+    pub(crate) fn is_ready(&self) -> bool {
         let mut running: BTreeMap<usize, (usize, usize)> = BTreeMap::new();
         for (process, state, _) in self.world.servers() {
             let cluster = self.world.cluster_of(process).unwrap_or_default();
@@ -427,7 +429,7 @@ impl Engine {
     }
 
     /// Returns whether the leaf links between two clusters are up, for all servers that run.
-    pub(crate) fn are_joined(&self, leaf: &str, hub: &str) -> bool {
+    pub(crate) fn are_linked(&self, leaf: &str, hub: &str) -> bool {
         let mut of_leaf = self.world.servers().filter(|(_, state, server)| {
             *state == ProcState::Up && *server.config().cluster == *leaf
         });

@@ -26,7 +26,7 @@ pub(crate) struct Flags {
 }
 
 /// The effect of a flag.
-enum Take {
+enum FlagKind {
     /// It has a value.
     Value(fn(&mut Flags, &str) -> Result<(), String>),
     /// It is there or not, or says so itself with `=true` or `=false`.
@@ -44,8 +44,8 @@ fn port(slot: &mut Option<i32>, value: &str) -> Result<(), String> {
     Ok(())
 }
 
-fn find(name: &str) -> Option<Take> {
-    use Take::{Switch, Value};
+fn find(name: &str) -> Option<FlagKind> {
+    use FlagKind::{Switch, Value};
     Some(match name {
         "a" | "addr" | "net" => Value(|flags, value| text(&mut flags.host, value)),
         "p" | "port" => Value(|flags, value| port(&mut flags.port, value)),
@@ -95,8 +95,8 @@ pub(crate) fn parse(words: &[String]) -> Result<Flags, String> {
         };
         match find(name) {
             None => return Err(format!("flag provided but not defined: -{name}")),
-            Some(Take::Switch(set)) => set(&mut flags, on_or_off(name, value)?),
-            Some(Take::Value(set)) => {
+            Some(FlagKind::Switch(set)) => set(&mut flags, on_or_off(name, value)?),
+            Some(FlagKind::Value(set)) => {
                 let value = value.or_else(|| words.next().map(String::as_str));
                 let value = value.ok_or_else(|| format!("flag needs an argument: -{name}"))?;
                 set(&mut flags, value)

@@ -52,7 +52,8 @@ impl Log {
         }
     }
 
-    /// Opens the file anew, for whoever has moved it away.
+    /// Opens the file again, after log rotation has moved it away.
+    #[cfg_attr(not(unix), expect(dead_code, reason = "only a Unix signal asks for it"))]
     pub(crate) fn reopen(&self) {
         if let Some((path, file)) = &self.file
             && let Ok(fresh) = open(path)

@@ -30,40 +30,45 @@ mod log;
 mod monitor;
 mod options;
 mod serve;
+mod signals;
 mod start;
 mod topology;
 
 use std::path::Path;
 use std::process::ExitCode;
 
+use anyhow::{Result, anyhow, bail};
 use flags::Flags;
 use options::Options;
 use windtunnel::nats::api::SERVER_VERSION;
 
-/// Reads the command line and does what it says.
 fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    match perform(&words) {
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    match run(&args) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(why) => {
-            eprintln!("bridge: {why}");
+        Err(error) => {
+            eprintln!("bridge: {error:#}");
             ExitCode::FAILURE
         }
     }
 }
 
-fn perform(words: &[String]) -> Result<(), String> {
-    if let [first, rest @ ..] = words
-        && first == "fault"
-    {
-        return control::fault(rest);
+fn run(args: &[String]) -> Result<()> {
+    match args {
+        [command, rest @ ..]
+            if matches!(command.as_str(), "fault" | "type") && rest == ["--help"] =>
+        {
+            println!("{}", flags::USAGE);
+            Ok(())
+        }
+        [command, rest @ ..] if command == "fault" => control::fault_command(rest),
+        [command, rest @ ..] if command == "type" => control::type_command(rest),
+        _ => run_server(args),
     }
-    if let [first, rest @ ..] = words
-        && first == "type"
-    {
-        return control::types(rest);
-    }
-    let flags = flags::parse(words).map_err(|why| format!("{why}\n{}", flags::USAGE))?;
+}
+
+fn run_server(args: &[String]) -> Result<()> {
+    let flags = flags::parse(args).map_err(|why| anyhow!("{why}\n{}", flags::USAGE))?;
     if flags.help {
         println!("{}", flags::USAGE);
         return Ok(());
@@ -72,22 +77,19 @@ fn perform(words: &[String]) -> Result<(), String> {
         println!("nats-server: v{SERVER_VERSION} (simulated by windtunnel)");
         return Ok(());
     }
-    let options = Options::new(&flags).map_err(|error| error.to_string())?;
+    let options = Options::new(&flags).map_err(|error| anyhow!("{error}"))?;
     if flags.test {
         if let Some(file) = &flags.config {
             println!("bridge: configuration file {file} is valid");
         }
         return Ok(());
     }
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .map_err(|error| error.to_string())?;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let tasks = tokio::task::LocalSet::new();
     tasks.block_on(&runtime, async {
         match &flags.topology {
             Some(file) => {
-                check_alone(&flags)?;
+                reject_single_server_flags(&flags)?;
                 start::topology(Path::new(file), &options).await
             }
             None => start::server(&options).await,
@@ -95,8 +97,8 @@ fn perform(words: &[String]) -> Result<(), String> {
     })
 }
 
-/// A topology file says itself what a single server is told by flags.
-fn check_alone(flags: &Flags) -> Result<(), String> {
+/// Fails if a flag sets something that a topology file sets for each server.
+fn reject_single_server_flags(flags: &Flags) -> Result<()> {
     let others = [
         ("-p", flags.port.is_some()),
         ("-a", flags.host.is_some()),
@@ -105,9 +107,7 @@ fn check_alone(flags: &Flags) -> Result<(), String> {
         ("-c", flags.config.is_some()),
     ];
     match others.iter().find(|(_, given)| *given) {
-        Some((flag, _)) => {
-            Err(format!("{flag} and --topology exclude each other: the file says it"))
-        }
+        Some((flag, _)) => bail!("{flag} cannot be used with --topology, whose file sets it"),
         None => Ok(()),
     }
 }

@@ -14,7 +14,7 @@ use windtunnel::nats::time::{go_duration, rfc3339};
 use windtunnel::server::Server;
 
 use super::connz::connz;
-use super::engine::{Engine, MAX_PENDING, Site};
+use super::engine::{Engine, MAX_PENDING, ServerName};
 use super::serve::Bridge;
 
 /// The longest head of a request that is read.
@@ -25,7 +25,7 @@ const SECOND: u64 = 1_000_000_000;
 /// The state that the monitoring pages show.
 pub(crate) struct Monitor {
     pub(crate) bridge: Rc<Bridge>,
-    pub(crate) site: Site,
+    pub(crate) server_name: ServerName,
     pub(crate) http_host: String,
     pub(crate) http_port: u16,
     pub(crate) store_dir: String,
@@ -41,13 +41,13 @@ impl Monitor {
                 // What goes wrong with one connection is no matter of the others.
                 if let Ok((stream, _)) = listener.accept().await {
                     let monitor = Rc::clone(&monitor);
-                    spawn_local(async move { monitor.talk(stream).await });
+                    spawn_local(async move { monitor.respond(stream).await });
                 }
             }
         });
     }
 
-    async fn talk(&self, mut stream: TcpStream) -> io::Result<()> {
+    async fn respond(&self, mut stream: TcpStream) -> io::Result<()> {
         let mut head = Vec::new();
         loop {
             let end = loop {
@@ -83,7 +83,7 @@ impl Monitor {
         const JSON: &str = "application/json";
         let engine = self.bridge.engine.borrow();
         let world = engine.world();
-        let process = world.process(&self.site.process());
+        let process = world.process(&self.server_name.process());
         let Some(server) = process.and_then(|process| world.server(process)) else {
             return ("503 Service Unavailable", TEXT, "the server is not there\n".to_owned());
         };

@@ -71,10 +71,10 @@ impl Options {
         if let Some(file) = &flags.config {
             options.config = Some(file.into());
             for entry in conf::read(Path::new(file))? {
-                options.entry(&entry)?;
+                options.apply_entry(&entry)?;
             }
         }
-        options.flags(flags);
+        options.apply_flags(flags);
         if options.trace {
             let notice = "Trace is accepted, but the bridge writes no protocol lines into the log";
             options.notices.push(notice.to_owned());
@@ -82,7 +82,7 @@ impl Options {
         Ok(options)
     }
 
-    fn flags(&mut self, flags: &Flags) {
+    fn apply_flags(&mut self, flags: &Flags) {
         let path = |text: &Option<String>| text.as_ref().map(PathBuf::from);
         if let Some(host) = &flags.host {
             self.host.clone_from(host);
@@ -100,7 +100,7 @@ impl Options {
         self.logtime = flags.logtime.unwrap_or(self.logtime);
     }
 
-    fn entry(&mut self, entry: &Entry) -> Result<()> {
+    fn apply_entry(&mut self, entry: &Entry) -> Result<()> {
         match entry.key.as_str() {
             "listen" => {
                 let (host, port) = entry.address()?;
@@ -112,7 +112,7 @@ impl Options {
             "server_name" => {
                 let name = entry.text()?;
                 if name.contains(char::is_whitespace) {
-                    return Err(entry.wrong("server name cannot contain spaces"));
+                    return Err(entry.error("server name cannot contain spaces"));
                 }
                 self.name = Some(name);
             }
@@ -125,14 +125,14 @@ impl Options {
                 let size = entry.size()?;
                 if !(1..=MAX_PAYLOAD).contains(&size) {
                     let what = format!("\"max_payload\" must be from 1 to {MAX_PAYLOAD} bytes");
-                    return Err(entry.wrong(what));
+                    return Err(entry.error(what));
                 }
                 self.settings.max_payload = size as usize;
             }
             "ping_interval" => {
                 let span = entry.span()?;
                 if span == Span::ZERO {
-                    return Err(entry.wrong("\"ping_interval\" must be more than 0"));
+                    return Err(entry.error("\"ping_interval\" must be more than 0"));
                 }
                 self.settings.ping_interval = span;
             }
@@ -144,17 +144,17 @@ impl Options {
             "logtime" => self.logtime = entry.boolean()?,
             "debug" => self.debug = entry.boolean()?,
             "trace" => self.trace = entry.boolean()?,
-            "jetstream" => self.jetstream_entry(entry)?,
+            "jetstream" => self.apply_jetstream(entry)?,
             "store_dir" | "storedir" => self.store_dir = Some(entry.text()?.into()),
-            "leafnodes" | "leaf" => self.not_opened(entry, "leafnode connections"),
-            "websocket" | "ws" => self.not_opened(entry, "websocket clients"),
+            "leafnodes" | "leaf" => self.warn_not_opened(entry, "leafnode connections"),
+            "websocket" | "ws" => self.warn_not_opened(entry, "websocket clients"),
             _ => return Err(entry.unknown()),
         }
         Ok(())
     }
 
     /// Names a listener that is configured and not opened.
-    fn not_opened(&mut self, entry: &Entry, whom: &str) {
+    fn warn_not_opened(&mut self, entry: &Entry, whom: &str) {
         let Value::Block(inner) = &entry.item.value else { return };
         let address = inner.iter().find(|entry| matches!(entry.key.as_str(), "listen" | "port"));
         let at = match address.map(|entry| &entry.item.value) {
@@ -168,7 +168,7 @@ impl Options {
         ));
     }
 
-    fn jetstream_entry(&mut self, entry: &Entry) -> Result<()> {
+    fn apply_jetstream(&mut self, entry: &Entry) -> Result<()> {
         match &entry.item.value {
             Value::Bool(on) => self.jetstream = *on,
             Value::Text(text) => match text.to_ascii_lowercase().as_str() {
@@ -176,21 +176,21 @@ impl Options {
                 "disabled" | "disable" => self.jetstream = false,
                 other => {
                     let what = format!("expected 'enabled' or 'disabled', not {other:?}");
-                    return Err(entry.wrong(what));
+                    return Err(entry.error(what));
                 }
             },
             Value::Block(inner) => {
                 self.jetstream = true;
                 for entry in inner {
-                    self.inside_jetstream(entry)?;
+                    self.apply_jetstream_entry(entry)?;
                 }
             }
-            _ => return Err(entry.wrong("\"jetstream\" wants a block, or 'enabled'")),
+            _ => return Err(entry.error("\"jetstream\" wants a block, or 'enabled'")),
         }
         Ok(())
     }
 
-    fn inside_jetstream(&mut self, entry: &Entry) -> Result<()> {
+    fn apply_jetstream_entry(&mut self, entry: &Entry) -> Result<()> {
         match entry.key.as_str() {
             "enable" | "enabled" => self.jetstream = entry.boolean()?,
             "strict" => {
@@ -203,12 +203,12 @@ impl Options {
             }
             "store" | "store_dir" | "storedir" => self.store_dir = Some(entry.text()?.into()),
             "max_memory_store" | "max_mem_store" | "max_mem" => {
-                self.js.max_memory = entry.most()?.unwrap_or(self.js.max_memory);
+                self.js.max_memory = entry.size_limit()?.unwrap_or(self.js.max_memory);
             }
             "max_file_store" | "max_file" => {
-                self.js.max_storage = entry.most()?.unwrap_or(self.js.max_storage);
+                self.js.max_storage = entry.size_limit()?.unwrap_or(self.js.max_storage);
             }
-            "limits" => self.jetstream_limits(entry)?,
+            "limits" => self.apply_jetstream_limits(entry)?,
             "sync" | "sync_interval" => {
                 let always = entry.text().is_ok_and(|text| text == "always");
                 self.js.sync_interval = if always { Span::ZERO } else { entry.span()? };
@@ -219,9 +219,9 @@ impl Options {
         Ok(())
     }
 
-    fn jetstream_limits(&mut self, entry: &Entry) -> Result<()> {
+    fn apply_jetstream_limits(&mut self, entry: &Entry) -> Result<()> {
         let Value::Block(inner) = &entry.item.value else {
-            return Err(entry.wrong("\"limits\" wants a block"));
+            return Err(entry.error("\"limits\" wants a block"));
         };
         for entry in inner {
             match entry.key.as_str() {
@@ -264,7 +264,7 @@ mod tests {
     fn jetstream(inner: &str) -> JetStreamSettings {
         let mut options = Options::default();
         for entry in read_text("options.conf", &format!("jetstream {{ {inner} }}")).unwrap() {
-            options.entry(&entry).unwrap();
+            options.apply_entry(&entry).unwrap();
         }
         options.js
     }
@@ -286,7 +286,7 @@ mod tests {
             let text = String::from_utf8_lossy(input);
             let Ok(entries) = read_text("fuzz.conf", &text) else { return false };
             let mut options = Options::default();
-            if entries.iter().any(|entry| options.entry(entry).is_err()) {
+            if entries.iter().any(|entry| options.apply_entry(entry).is_err()) {
                 return false;
             }
             let mut topology = Topology::single("main", &["n1"]);

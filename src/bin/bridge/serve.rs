@@ -13,12 +13,13 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Notify;
 use tokio::task::{AbortHandle, spawn_local};
 use tokio::time::{sleep_until, timeout};
+use windtunnel::world::Input;
 
-use super::engine::{Engine, Id, Site};
+use super::engine::{ConnId, Engine, ServerName};
 use super::log::Log;
 
 /// The most that is read from one client before the others get their turn.
-const READ: usize = 64 << 10;
+const READ_BUFFER: usize = 64 << 10;
 /// The time that a client gets to close a connection that the server has closed.
 const LINGER: Duration = Duration::from_secs(1);
 
@@ -29,13 +30,13 @@ pub(crate) struct Bridge {
     /// Wakes the driver.
     wake: Notify,
     /// The driver has done it.
-    turned: Notify,
-    listeners: RefCell<BTreeMap<Site, Listening>>,
+    polled: Notify,
+    listeners: RefCell<BTreeMap<ServerName, Listener>>,
     scratch: RefCell<Vec<u8>>,
 }
 
 /// A listener that runs, or waits for its server to come back.
-struct Listening {
+struct Listener {
     address: SocketAddr,
     accepting: Option<AbortHandle>,
 }
@@ -46,24 +47,29 @@ impl Bridge {
             engine: RefCell::new(engine),
             log,
             wake: Notify::new(),
-            turned: Notify::new(),
+            polled: Notify::new(),
             listeners: RefCell::default(),
-            scratch: RefCell::new(vec![0; READ]),
+            scratch: RefCell::new(vec![0; READ_BUFFER]),
         })
     }
 
-    /// Takes clients of a server in from now on.
-    pub(crate) fn listen(self: &Rc<Self>, site: Site, listener: TcpListener) -> io::Result<()> {
+    /// Accepts the clients of a server from now on.
+    pub(crate) fn listen(
+        self: &Rc<Self>,
+        server_name: ServerName,
+        listener: TcpListener,
+    ) -> io::Result<()> {
         let address = listener.local_addr()?;
-        let accepting = spawn_local(Rc::clone(self).accept(site.clone(), listener)).abort_handle();
-        let listening = Listening { address, accepting: Some(accepting) };
-        self.listeners.borrow_mut().insert(site, listening);
+        let accepting =
+            spawn_local(Rc::clone(self).accept(server_name.clone(), listener)).abort_handle();
+        let listening = Listener { address, accepting: Some(accepting) };
+        self.listeners.borrow_mut().insert(server_name, listening);
         Ok(())
     }
 
-    /// Takes no clients of a server in any more: its port is closed.
-    pub(crate) fn close_port(&self, site: &Site) {
-        if let Some(listening) = self.listeners.borrow_mut().get_mut(site)
+    /// Closes the port of a server.
+    pub(crate) fn close_port(&self, server_name: &ServerName) {
+        if let Some(listening) = self.listeners.borrow_mut().get_mut(server_name)
             && let Some(accepting) = listening.accepting.take()
         {
             accepting.abort();
@@ -71,38 +77,45 @@ impl Bridge {
     }
 
     /// Opens the port of a server again.
-    pub(crate) async fn reopen_port(self: &Rc<Self>, site: &Site) -> io::Result<()> {
+    pub(crate) async fn reopen_port(self: &Rc<Self>, server_name: &ServerName) -> io::Result<()> {
         let closed =
-            |listening: &Listening| listening.accepting.is_none().then_some(listening.address);
-        let address = self.listeners.borrow().get(site).and_then(closed);
+            |listening: &Listener| listening.accepting.is_none().then_some(listening.address);
+        let address = self.listeners.borrow().get(server_name).and_then(closed);
         match address {
-            Some(address) => self.listen(site.clone(), TcpListener::bind(address).await?),
+            Some(address) => self.listen(server_name.clone(), TcpListener::bind(address).await?),
             None => Ok(()),
         }
     }
 
-    /// The servers that have ports.
-    pub(crate) fn sites(&self) -> Vec<Site> {
+    /// Returns the servers that have ports.
+    pub(crate) fn server_names(&self) -> Vec<ServerName> {
         self.listeners.borrow().keys().cloned().collect()
     }
 
-    /// Has the driver look at the world.
+    /// Applies an input to the world, and has the engine polled.
+    pub(crate) fn apply_input(&self, input: &Input) -> anyhow::Result<()> {
+        self.engine.borrow_mut().apply_input(input)?;
+        self.wake();
+        Ok(())
+    }
+
+    /// Wakes the task that polls the engine.
     pub(crate) fn wake(&self) {
         self.wake.notify_one();
     }
 
-    /// Waits until the driver has looked at the world once more.
-    pub(crate) async fn turned(&self) {
-        self.turned.notified().await;
+    /// Waits until the engine has been polled once more.
+    pub(crate) async fn polled(&self) {
+        self.polled.notified().await;
     }
 
-    async fn accept(self: Rc<Self>, site: Site, listener: TcpListener) {
+    async fn accept(self: Rc<Self>, server_name: ServerName, listener: TcpListener) {
         loop {
             match listener.accept().await {
                 Ok((stream, peer)) => {
                     // A listener for IPv6 has clients with IPv4 addresses, too.
                     let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
-                    self.take_in(&site, stream, peer);
+                    self.add_client(&server_name, stream, peer);
                 }
                 Err(error) => {
                     // As nats-server does: out of files, most likely; some will be free again.
@@ -113,11 +126,11 @@ impl Bridge {
         }
     }
 
-    fn take_in(self: &Rc<Self>, site: &Site, stream: TcpStream, peer: SocketAddr) {
+    fn add_client(self: &Rc<Self>, server_name: &ServerName, stream: TcpStream, peer: SocketAddr) {
         // Small messages are not to wait for more of their kind; where it fails, they do.
         let _ = stream.set_nodelay(true);
         let (reader, writer) = stream.into_split();
-        let opened = self.engine.borrow_mut().open(site, peer, writer);
+        let opened = self.engine.borrow_mut().open(server_name, peer, writer);
         match opened {
             Ok((id, closed)) => {
                 spawn_local(Rc::clone(self).read(id, reader, closed));
@@ -127,21 +140,21 @@ impl Bridge {
         }
     }
 
-    /// Hands on what a client sends, until it or the server ends the connection.
-    async fn read(self: Rc<Self>, id: Id, reader: OwnedReadHalf, closed: Rc<Notify>) {
+    /// Forwards what a client sends, until it or the server ends the connection.
+    async fn read(self: Rc<Self>, id: ConnId, reader: OwnedReadHalf, closed: Rc<Notify>) {
         let open = tokio::select! {
-            () = self.hand_on(id, &reader) => false,
+            () = self.forward_input(id, &reader) => false,
             () = closed.notified() => true,
         };
         if open {
             // Closing with bytes unread would reset the connection, and what was said last be lost.
             let _ = timeout(LINGER, self.discard(&reader)).await;
         }
-        self.engine.borrow_mut().hang_up(id);
+        self.engine.borrow_mut().disconnect(id);
         self.wake();
     }
 
-    async fn hand_on(&self, id: Id, reader: &OwnedReadHalf) {
+    async fn forward_input(&self, id: ConnId, reader: &OwnedReadHalf) {
         while reader.readable().await.is_ok() {
             match self.read_once(id, reader) {
                 Ok(0) => return,
@@ -153,11 +166,11 @@ impl Bridge {
         }
     }
 
-    fn read_once(&self, id: Id, reader: &OwnedReadHalf) -> io::Result<usize> {
+    fn read_once(&self, id: ConnId, reader: &OwnedReadHalf) -> io::Result<usize> {
         let mut scratch = self.scratch.borrow_mut();
         let n = reader.try_read(&mut scratch)?;
         if n > 0 {
-            self.engine.borrow_mut().bytes(id, &scratch[..n]);
+            self.engine.borrow_mut().receive(id, &scratch[..n]);
             self.wake();
         }
         Ok(n)
@@ -173,14 +186,14 @@ impl Bridge {
         }
     }
 
-    /// Moves the world: whenever bytes have come, and whenever something is due.
+    /// Polls the engine whenever bytes have come, and whenever something is due.
     pub(crate) async fn drive(self: Rc<Self>) {
         loop {
-            let turn = self.engine.borrow_mut().turn();
-            for news in turn.news {
-                self.log.debug(|| news);
+            let result = self.engine.borrow_mut().poll();
+            for log_lines in result.log_lines {
+                self.log.debug(|| log_lines);
             }
-            for (id, writer) in turn.blocked {
+            for (id, writer) in result.blocked {
                 let bridge = Rc::clone(&self);
                 spawn_local(async move {
                     // If the socket is broken, the next write says so.
@@ -189,13 +202,13 @@ impl Bridge {
                     bridge.wake();
                 });
             }
-            self.turned.notify_waiters();
-            if turn.more {
+            self.polled.notify_waiters();
+            if result.more {
                 tokio::task::yield_now().await;
                 continue;
             }
             let due = async {
-                match turn.next {
+                match result.next {
                     Some(at) => sleep_until(at).await,
                     None => std::future::pending().await,
                 }

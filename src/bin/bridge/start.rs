@@ -1,12 +1,12 @@
-//! Starting and ending: what nats-server does before it says that it is ready, and when it is told to go.
+//! Startup and shutdown, with the log lines and files of nats-server.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use anyhow::{Context, Result, anyhow};
 use tokio::net::TcpListener;
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::spawn_local;
 use windtunnel::kernel::Rng;
 use windtunnel::nats::api::{API_LEVEL, SERVER_VERSION};
@@ -15,19 +15,14 @@ use windtunnel::world::Topology;
 
 use super::clock::unix_ns;
 use super::control;
-use super::engine::{Engine, Site};
+use super::engine::{Engine, ServerName};
 use super::log::Log;
 use super::monitor::Monitor;
 use super::options::Options;
 use super::serve::Bridge;
-use super::topology;
+use super::{signals, topology};
 
-type Result<T> = std::result::Result<T, String>;
-
-/// Serves a lone server until it is told to end.
-///
-/// # Errors
-/// Why it cannot begin.
+/// Serves a lone server until a signal ends the process.
 pub(crate) async fn server(options: &Options) -> Result<()> {
     let log = open_log(options)?;
     let seed = seed();
@@ -42,65 +37,62 @@ pub(crate) async fn server(options: &Options) -> Result<()> {
         log.warn(notice);
     }
     let clients = bind(&log, &options.host, options.port).await?;
-    let port = clients.local_addr().map_err(|error| error.to_string())?.port();
+    let port = clients.local_addr()?.port();
     let http_host = options.http_host.as_ref().unwrap_or(&options.host);
     let monitor = match options.http_port {
         Some(port) => Some(bind(&log, http_host, port).await?),
         None => None,
     };
-    let site = Site { cluster: "bridge".to_owned(), server: name };
-    let settings = BTreeMap::from([(site.server.clone(), options.settings(port))]);
-    let cluster = topology::cluster(&site.cluster, options.domain.clone(), settings);
+    let server_name = ServerName { cluster: "bridge".to_owned(), server: name };
+    let settings = BTreeMap::from([(server_name.server.clone(), options.settings(port))]);
+    let cluster = topology::cluster(&server_name.cluster, options.domain.clone(), settings);
     let topology =
-        Topology { seed, clusters: vec![cluster], ..Topology::single(&site.cluster, &[]) };
-    let engine = Engine::new(topology).map_err(|error| error.to_string())?;
+        Topology { seed, clusters: vec![cluster], ..Topology::single(&server_name.cluster, &[]) };
+    let engine = Engine::new(topology)?;
     let start = engine.world().now();
     let bridge = Bridge::new(engine, log);
     if options.jetstream {
         announce_jetstream(&bridge.log, options, port);
     }
-    let mut ports = vec![("nats", format!("nats://{}", at(&options.host, port)))];
+    let mut ports = vec![("nats", format!("nats://{}", local_address(&options.host, port)))];
     if let Some(listener) = monitor {
-        let http_port = listener.local_addr().map_err(|error| error.to_string())?.port();
+        let http_port = listener.local_addr()?.port();
         let http_host = http_host.clone();
         bridge.log.info(format!("Starting http monitor on {}", address(&http_host, http_port)));
-        ports.push(("monitoring", format!("http://{}", at(&http_host, http_port))));
+        ports.push(("monitoring", format!("http://{}", local_address(&http_host, http_port))));
         let store_dir = store_dir(options).map(|dir| dir.display().to_string()).unwrap_or_default();
         let bridge = Rc::clone(&bridge);
-        let site = site.clone();
-        Monitor { bridge, site, http_host, http_port, store_dir, start }.serve(listener);
+        let server_name = server_name.clone();
+        Monitor { bridge, server_name, http_host, http_port, store_dir, start }.serve(listener);
     }
     let listening = address(&options.host, port);
-    bridge.listen(site, clients).map_err(|error| error.to_string())?;
+    bridge.listen(server_name, clients)?;
     let ports_file = write_files(options, &ports)?;
     bridge.log.info(format!("Listening for client connections on {listening}"));
     bridge.log.info("Server is ready");
     run(&bridge, ports_file.as_deref()).await
 }
 
-/// Serves every server of a topology until it is told to end.
-///
-/// # Errors
-/// Why it cannot begin.
+/// Serves every server of a topology until a signal ends the process.
 pub(crate) async fn topology(file: &Path, options: &Options) -> Result<()> {
     let log = open_log(options)?;
-    let (topology, ports) = topology::read(file, seed())?;
+    let (topology, ports) = topology::read(file, seed()).map_err(anyhow::Error::msg)?;
     let mut listeners = Vec::new();
     for port in ports {
         let listener = bind(&log, &port.host, i32::from(port.port)).await?;
         log.info(format!(
             "Listening for client connections of {} on {}",
-            port.site.server,
+            port.server_name.server,
             address(&port.host, port.port)
         ));
-        listeners.push((port.site, listener));
+        listeners.push((port.server_name, listener));
     }
-    let engine = Engine::new(topology).map_err(|error| error.to_string())?;
+    let engine = Engine::new(topology)?;
     let bridge = Bridge::new(engine, log);
-    for (site, listener) in listeners {
-        bridge.listen(site, listener).map_err(|error| error.to_string())?;
+    for (server_name, listener) in listeners {
+        bridge.listen(server_name, listener)?;
     }
-    control::serve(&bridge, file).map_err(|error| error.to_string())?;
+    control::serve(&bridge, file).await.context("cannot open the control port")?;
     write_files(options, &[])?;
     bridge.log.info("Server is ready");
     println!("READY");
@@ -109,27 +101,10 @@ pub(crate) async fn topology(file: &Path, options: &Options) -> Result<()> {
 
 /// Runs until a signal says to end.
 async fn run(bridge: &Rc<Bridge>, ports_file: Option<&Path>) -> Result<()> {
-    let listen = |kind| signal(kind).map_err(|error| error.to_string());
-    let mut interrupt = listen(SignalKind::interrupt())?;
-    let mut terminate = listen(SignalKind::terminate())?;
-    let mut hang_up = listen(SignalKind::hangup())?;
-    let mut reopen = listen(SignalKind::user_defined1())?;
-    spawn_local(Rc::clone(bridge).drive());
     let log = &bridge.log;
-    loop {
-        tokio::select! {
-            _ = interrupt.recv() => {
-                log.info("Trapped \"interrupt\" signal");
-                break;
-            }
-            _ = terminate.recv() => {
-                log.info("Trapped \"terminated\" signal");
-                break;
-            }
-            _ = hang_up.recv() => log.warn("The bridge cannot reload its configuration"),
-            _ = reopen.recv() => log.reopen(),
-        }
-    }
+    spawn_local(Rc::clone(bridge).drive());
+    let signal = signals::wait_for_shutdown(log).await?;
+    log.info(format!("Trapped \"{signal}\" signal"));
     log.info("Initiating Shutdown...");
     if let Some(file) = ports_file {
         // It may have been removed already.
@@ -141,15 +116,17 @@ async fn run(bridge: &Rc<Bridge>, ports_file: Option<&Path>) -> Result<()> {
 
 fn open_log(options: &Options) -> Result<Log> {
     let file = options.log_file.as_deref();
-    Log::new(file, options.logtime, options.debug).map_err(|error| {
-        format!("log file {} cannot be opened: {error}", file.unwrap_or(Path::new("")).display())
+    Log::new(file, options.logtime, options.debug).with_context(|| {
+        format!("log file {} cannot be opened", file.unwrap_or(Path::new("")).display())
     })
 }
 
 async fn bind(log: &Log, host: &str, port: i32) -> Result<TcpListener> {
     let port = u16::try_from(port).unwrap_or(0);
-    // For nats-server this means all addresses there are, those of IPv6 as well.
-    if host == "0.0.0.0"
+    // For nats-server this means all addresses there are, those of IPv6 as well. On Windows an IPv6
+    // socket would refuse IPv4 clients.
+    if cfg!(unix)
+        && host == "0.0.0.0"
         && let Ok(listener) = TcpListener::bind(("::", port)).await
     {
         return Ok(listener);
@@ -157,15 +134,15 @@ async fn bind(log: &Log, host: &str, port: i32) -> Result<TcpListener> {
     TcpListener::bind((host, port)).await.map_err(|error| {
         let what = format!("Error listening on port: {}, {error}", address(host, port));
         log.fatal(&what);
-        what
+        anyhow!(what)
     })
 }
 
-/// The pid file and the ports file, where they are asked for. Returns the latter.
+/// Writes the pid file and the ports file, if they are asked for. Returns the latter.
 fn write_files(options: &Options, ports: &[(&str, String)]) -> Result<Option<PathBuf>> {
     let pid = std::process::id();
     let write = |path: &Path, text: String| {
-        std::fs::write(path, text).map_err(|error| format!("{}: {error}", path.display()))
+        std::fs::write(path, text).with_context(|| path.display().to_string())
     };
     if let Some(file) = &options.pid_file {
         write(file, pid.to_string())?;
@@ -179,13 +156,13 @@ fn write_files(options: &Options, ports: &[(&str, String)]) -> Result<Option<Pat
     Ok(Some(file))
 }
 
-/// `host:port`, with brackets around an IPv6 address.
+/// Returns `host:port`, with brackets around an IPv6 address.
 fn address(host: &str, port: u16) -> String {
     if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }
 
-/// An address that a client on this machine can use.
-fn at(host: &str, port: u16) -> String {
+/// Returns an address that a client on this machine can use.
+fn local_address(host: &str, port: u16) -> String {
     match host.parse().map(|ip| SocketAddr::new(ip, port)) {
         Ok(any) if any.ip().is_unspecified() && any.is_ipv4() => address("127.0.0.1", port),
         Ok(any) if any.ip().is_unspecified() => address("::1", port),
@@ -203,8 +180,8 @@ fn announce_jetstream(log: &Log, options: &Options, port: u16) {
     log.info("Starting JetStream");
     log.info("---------------- JETSTREAM ----------------");
     log.info(format!("  Strict:          {}", js.strict));
-    log.info(format!("  Max Memory:      {}", friendly(js.max_memory)));
-    log.info(format!("  Max Storage:     {}", friendly(js.max_storage)));
+    log.info(format!("  Max Memory:      {}", human_bytes(js.max_memory)));
+    log.info(format!("  Max Storage:     {}", human_bytes(js.max_storage)));
     match store_dir(options) {
         Some(dir) => {
             log.info(format!("  Store Directory: \"{}\"", dir.display()));
@@ -219,8 +196,8 @@ fn announce_jetstream(log: &Log, options: &Options, port: u16) {
     log.info("-------------------------------------------");
 }
 
-/// A number of bytes as nats-server's log has it.
-fn friendly(bytes: u64) -> String {
+/// Formats a number of bytes as nats-server's log has it.
+fn human_bytes(bytes: u64) -> String {
     let mut unit = 1_u64;
     for name in ["B", "KB", "MB", "GB", "TB"] {
         if bytes < unit << 10 || name == "TB" {
@@ -239,7 +216,7 @@ fn seed() -> u64 {
     unix_ns() ^ u64::from(std::process::id()) << 32
 }
 
-/// 56 letters and digits that begin with N, as a server without a name calls itself.
+/// Returns 56 letters and digits that begin with N, as a server without a name calls itself.
 fn server_id(seed: u64) -> String {
     const ALPHABET: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     let mut rng = Rng::new(seed).fork("server id");
@@ -261,7 +238,7 @@ mod tests {
         let port = listener.local_addr().unwrap().port();
         TcpStream::connect(("127.0.0.1", port)).await.unwrap();
         // Some machines have no IPv6.
-        if TcpListener::bind(("::1", 0)).await.is_ok() {
+        if cfg!(unix) && TcpListener::bind(("::1", 0)).await.is_ok() {
             TcpStream::connect(("::1", port)).await.unwrap();
         }
     }

@@ -8,7 +8,7 @@ use windtunnel::kernel::{LinkSpec, Span};
 use windtunnel::server::{JetStreamSettings, ServerSettings};
 use windtunnel::world::{Cluster, ClusterLink, LinkKind, Topology};
 
-use super::engine::Site;
+use super::engine::ServerName;
 
 #[derive(Debug, Deserialize)]
 struct Document {
@@ -41,14 +41,14 @@ struct ServerEntry {
 
 /// A server and where its clients find it.
 pub(crate) struct Port {
-    pub(crate) site: Site,
+    pub(crate) server_name: ServerName,
     pub(crate) host: String,
     pub(crate) port: u16,
 }
 
 /// Nothing on the way takes time: between a real client and the bridge, and between its servers, the
 /// real network and the real processor take enough.
-const AT_ONCE: LinkSpec = LinkSpec::latency(Span::ZERO);
+const NO_LATENCY: LinkSpec = LinkSpec::latency(Span::ZERO);
 
 /// A cluster behind real ports.
 pub(crate) fn cluster(
@@ -61,8 +61,8 @@ pub(crate) fn cluster(
         domain,
         servers: settings.keys().cloned().collect(),
         settings,
-        route: AT_ONCE,
-        access: AT_ONCE,
+        route: NO_LATENCY,
+        access: NO_LATENCY,
     }
 }
 
@@ -71,10 +71,10 @@ pub(crate) fn cluster(
 /// # Errors
 /// What is wrong with it, with the file's name.
 pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>), String> {
-    let told = |why: String| format!("{}: {why}", path.display());
-    let text = std::fs::read_to_string(path).map_err(|error| told(error.to_string()))?;
+    let with_path = |why: String| format!("{}: {why}", path.display());
+    let text = std::fs::read_to_string(path).map_err(|error| with_path(error.to_string()))?;
     let document: Document =
-        serde_json::from_str(&text).map_err(|error| told(error.to_string()))?;
+        serde_json::from_str(&text).map_err(|error| with_path(error.to_string()))?;
     let mut topology = Topology { seed, clusters: Vec::new(), ..Topology::single("none", &[]) };
     let mut ports = Vec::new();
     for ClusterEntry { name, domain, servers } in document.clusters {
@@ -92,7 +92,11 @@ pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>), Stri
                 ..ServerSettings::default()
             };
             settings.insert(server.clone(), own);
-            ports.push(Port { site: Site { cluster: name.clone(), server }, host, port });
+            ports.push(Port {
+                server_name: ServerName { cluster: name.clone(), server },
+                host,
+                port,
+            });
         }
         topology.clusters.push(cluster(&name, domain, settings));
     }
@@ -101,11 +105,17 @@ pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>), Stri
             "leafnode" => LinkKind::Leaf,
             "gateway" => LinkKind::Gateway,
             other => {
-                return Err(told(format!("there is no kind of link {other:?}; leafnode is one")));
+                return Err(with_path(format!(
+                    "there is no kind of link {other:?}; leafnode is one"
+                )));
             }
         };
-        topology.links.push(ClusterLink { kind, link: AT_ONCE, ..ClusterLink::leaf(&from, &to) });
+        topology.links.push(ClusterLink {
+            kind,
+            link: NO_LATENCY,
+            ..ClusterLink::leaf(&from, &to)
+        });
     }
-    topology.validate().map_err(|why| told(why.to_string()))?;
+    topology.validate().map_err(|why| with_path(why.to_string()))?;
     Ok((topology, ports))
 }

@@ -1,54 +1,59 @@
-//! Lessons without a page: `check FILE…` plays each to its end and tells what did not come as it says. `cargo
-//! xtask lesson check FILE` runs this. `programs FOLDER FILE…` writes the calls they show as programs.
-#![allow(clippy::print_stdout, clippy::print_stderr, reason = "telling is what it is for")]
+//! Lessons without the page: checks them, and writes the code that they show as programs.
+#![allow(clippy::print_stdout, reason = "this is a command-line program")]
 
 mod programs;
 
-use std::process::ExitCode;
+use std::fs;
+use std::path::PathBuf;
 use std::sync::Arc;
 
+use anyhow::{Context, Result, anyhow, ensure};
+use clap::Parser;
 use windtunnel::lesson::{Lesson, advice, check};
 use windtunnel::view::{LONGEST_WAIT_MS, pacing};
 
-fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    match words.split_first() {
-        Some((task, files)) if task == "check" && !files.is_empty() => {
-            let failed = files.iter().filter(|file| !check_file(file)).count();
+/// Works with Windtunnel's lessons without the page.
+#[derive(Parser)]
+#[command(name = "lesson")]
+enum Cli {
+    /// Play lessons to their end, and print the conditions that fail
+    Check {
+        /// The lessons' Markdown files
+        #[arg(required = true)]
+        files: Vec<String>,
+    },
+    /// Write the code that lessons show as programs in every language, for the tests in tests/clients
+    Programs {
+        /// The folder for the programs
+        folder: PathBuf,
+        /// The lessons' Markdown files; of the last one, the calls that it makes count too
+        #[arg(required = true)]
+        files: Vec<String>,
+    },
+}
+
+fn main() -> Result<()> {
+    match Cli::parse() {
+        Cli::Check { files } => {
+            let results = files.iter().filter_map(|file| check_file(file).err());
+            let failed = results.inspect(|error| println!("{error:#}")).count();
             println!("{} passed, {failed} failed", files.len() - failed);
-            if failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+            ensure!(failed == 0, "not all lessons pass");
+            Ok(())
         }
-        Some((task, [folder, files @ ..])) if task == "programs" && !files.is_empty() => {
-            let lessons = files.iter().map(|file| Some((file.clone(), read(file)?)));
-            let lessons: Option<Vec<_>> = lessons.collect();
-            match lessons.is_some_and(|lessons| programs::write(folder, &lessons)) {
-                true => ExitCode::SUCCESS,
-                false => ExitCode::FAILURE,
-            }
-        }
-        _ => {
-            println!("usage: lesson check FILE… | lesson programs FOLDER FILE…");
-            ExitCode::from(2)
-        }
+        Cli::Programs { folder, files } => programs::write(&folder, &files),
     }
 }
 
-fn read(file: &str) -> Option<Arc<Lesson>> {
-    let text = std::fs::read_to_string(file);
-    let text = text.map_err(|why| eprintln!("{file}: {why}")).ok()?;
-    Lesson::parse(file, &text).map_err(|why| eprintln!("{why}")).ok().map(Arc::new)
+fn read_lesson(file: &str) -> Result<Arc<Lesson>> {
+    let text = fs::read_to_string(file).with_context(|| format!("cannot read {file}"))?;
+    Ok(Arc::new(Lesson::parse(file, &text)?))
 }
 
-/// Plays a lesson and tells how it went.
-fn check_file(file: &str) -> bool {
-    let Some(lesson) = read(file) else { return false };
-    let played = match check::play(&lesson) {
-        Ok(played) => played,
-        Err(why) => {
-            println!("{file}: {why}");
-            return false;
-        }
-    };
+/// Plays a lesson and prints a report.
+fn check_file(file: &str) -> Result<()> {
+    let lesson = read_lesson(file)?;
+    let played = check::play(&lesson).map_err(|error| anyhow!("{file}: {error}"))?;
     let report = &played.report;
     println!("{}. {} ({} min)", lesson.order, lesson.title, lesson.minutes);
     for (n, (step, (title, time))) in lesson.steps.iter().zip(&report.steps).enumerate() {
@@ -62,20 +67,23 @@ fn check_file(file: &str) -> bool {
         println!("  {file}:{line}: advice {what}");
     }
     println!("  {} steps of the engine, digest {:016x}", report.engine_steps, report.digest);
-    report.is_fine() & tell_waits(&lesson)
+    let is_well_paced = print_waits(&lesson)?;
+    ensure!(report.is_fine() && is_well_paced, "{file} does not pass");
+    Ok(())
 }
 
-/// Tells how long a reader of the lesson waits, and what they are told meanwhile. False if it is too long.
-fn tell_waits(lesson: &Arc<Lesson>) -> bool {
-    let Ok(pacing) = pacing(lesson) else { return false };
+/// Prints how long a reader waits, and the captions shown meanwhile. Returns whether the lesson ends and no
+/// wait is too long.
+fn print_waits(lesson: &Arc<Lesson>) -> Result<bool> {
+    let pacing = pacing(lesson).map_err(|error| anyhow!("{error}"))?;
     for wait in pacing.waits.iter().filter(|wait| wait.ms > 0.0) {
         let mark = if wait.ms > LONGEST_WAIT_MS { "TOO LONG " } else { "" };
         println!("  {mark}{:.1} s after {} in {}:", wait.ms / 1_000.0, wait.after, wait.step);
-        wait.told.iter().for_each(|told| println!("      {told}"));
+        wait.told.iter().for_each(|caption| println!("      {caption}"));
     }
     println!("  a reader needs {:.1} min; the lesson says {}", pacing.minutes, lesson.minutes);
     if !pacing.ended {
         println!("  WRONG played on the page, it does not come to its end");
     }
-    pacing.ended && pacing.waits.iter().all(|wait| wait.ms <= LONGEST_WAIT_MS)
+    Ok(pacing.ended && pacing.waits.iter().all(|wait| wait.ms <= LONGEST_WAIT_MS))
 }

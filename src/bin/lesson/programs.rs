@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
+use anyhow::{Context, Result, anyhow, ensure};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
@@ -24,28 +25,21 @@ struct Programs {
 }
 
 /// Writes the programs of these lessons into a folder, and those for the calls that the last one makes.
-/// Returns false if a lesson cannot be played, or if no lesson shows one of the calls.
-pub(crate) fn write(folder: &str, lessons: &[(String, Arc<Lesson>)]) -> bool {
+/// Fails if a lesson cannot be played, or if there is a call that no lesson shows.
+pub(crate) fn write(folder: &Path, files: &[String]) -> Result<()> {
     let mut programs = Programs::default();
-    for (n, (file, lesson)) in lessons.iter().enumerate() {
-        if let Err(why) = programs.add(file, lesson, n + 1 == lessons.len()) {
-            eprintln!("{file}: {why}");
-            return false;
-        }
+    for (n, file) in files.iter().enumerate() {
+        programs.add(file, &super::read_lesson(file)?, n + 1 == files.len())?;
     }
     let is_shown = |title: &&str| programs.codes.iter().any(|code| code.title() == *title);
     let missing: Vec<&str> = samples::titles().filter(|title| !is_shown(title)).collect();
-    if !missing.is_empty() {
-        eprintln!("no lesson shows these calls: {}", missing.join("; "));
-        return false;
-    }
-    let written = programs.write(Path::new(folder));
-    written.map_err(|why| eprintln!("{folder}: {why}")).is_ok()
+    ensure!(missing.is_empty(), "no lesson shows these calls: {}", missing.join("; "));
+    programs.write(folder).with_context(|| format!("cannot write to {}", folder.display()))
 }
 
 impl Programs {
     /// Adds the calls that a lesson shows and, if wanted, the new ones that it makes.
-    fn add(&mut self, file: &str, lesson: &Arc<Lesson>, makes: bool) -> Result<(), String> {
+    fn add(&mut self, file: &str, lesson: &Arc<Lesson>, makes: bool) -> Result<()> {
         let (mut step, mut began, mut before) = (0, None, None);
         let played = check::play_with(lesson, |world, mark| {
             // A command has begun; its effect belongs to the next part.
@@ -74,7 +68,7 @@ impl Programs {
                 before = Some(world.clone());
             }
         });
-        played.map(|_| ()).map_err(|why| why.to_string())
+        played.map(drop).map_err(|error| anyhow!("{file}: {error}"))
     }
 
     fn push(
@@ -133,12 +127,12 @@ impl Programs {
             "pub async fn run(program: usize) -> Result<(), async_nats::Error> {{\n    match program \
              {{\n{arms}        _ => Err(\"no such program\".into()),\n    }}\n}}\n"
         );
-        write_new(&folder.join("rust.rs"), &(modules + &run))
+        write_if_changed(&folder.join("rust.rs"), &(modules + &run))
     }
 }
 
 /// Writes a file if it has changed, so that it is not compiled again.
-fn write_new(path: &Path, text: &str) -> std::io::Result<()> {
+fn write_if_changed(path: &Path, text: &str) -> std::io::Result<()> {
     let is_same = fs::read_to_string(path).is_ok_and(|old| old == text);
     if is_same { Ok(()) } else { fs::write(path, text) }
 }

@@ -1,6 +1,6 @@
 //! nats-server's configuration files: [`read`] gives their entries, [`Entry`] says what an entry means.
 
-mod meaning;
+mod convert;
 mod parser;
 
 use std::fmt;
@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Item {
     pub(crate) value: Value,
-    place: Place,
+    location: Location,
 }
 
 /// A value of a configuration file.
@@ -29,27 +29,27 @@ pub(crate) enum Value {
 pub(crate) struct Entry {
     pub(crate) key: String,
     pub(crate) item: Item,
-    place: Place,
+    location: Location,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Place {
+struct Location {
     file: PathBuf,
     line: usize,
     column: usize,
 }
 
-/// An error in a configuration file, with its place.
+/// An error in a configuration file, with its location.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ConfError {
-    place: Option<Place>,
+    location: Option<Location>,
     what: String,
 }
 
 impl fmt::Display for ConfError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.place {
-            Some(Place { file, line, column }) => {
+        match &self.location {
+            Some(Location { file, line, column }) => {
                 write!(f, "{}:{line}:{column}: {}", file.display(), self.what)
             }
             None => write!(f, "{}", self.what),
@@ -68,7 +68,7 @@ pub(crate) fn read(path: &Path) -> Result<Vec<Entry>> {
 }
 
 /// A whole number, with a unit if it has one: `k` is a thousand, `kb`, `ki` and `kib` are 1024.
-fn sized(word: &str) -> Option<i64> {
+fn parse_size(word: &str) -> Option<i64> {
     let digits = word.strip_prefix('-').unwrap_or(word);
     let len = digits.find(|c: char| !c.is_ascii_digit()).unwrap_or(digits.len());
     if len == 0 {
@@ -111,8 +111,8 @@ pub(crate) mod tests {
     #[test]
     fn errors_name_file_line_and_column() {
         let wrong = |text| {
-            let told = read_text("wrong.conf", text).unwrap_err().to_string();
-            told.split_once("wrong.conf:").map(|(_, rest)| rest.to_owned()).unwrap_or(told)
+            let message = read_text("wrong.conf", text).unwrap_err().to_string();
+            message.split_once("wrong.conf:").map(|(_, rest)| rest.to_owned()).unwrap_or(message)
         };
         assert_eq!(wrong("a: 1\nb {"), "2:4: a block is not closed: '}' is missing");
         assert_eq!(wrong("a: [1"), "1:5: a list is not closed: ']' is missing");

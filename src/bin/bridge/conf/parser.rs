@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-use super::{ConfError, Entry, Item, Place, Result, Value, sized};
+use super::{ConfError, Entry, Item, Location, Result, Value, parse_size};
 
 /// The maximum depth of files that include each other.
 const MAX_INCLUDES: usize = 16;
@@ -21,7 +21,7 @@ pub(super) fn read_file(
     depth: usize,
 ) -> Result<Vec<Entry>> {
     let text = fs::read_to_string(path).map_err(|error| ConfError {
-        place: None,
+        location: None,
         what: format!("{} cannot be read: {error}", path.display()),
     })?;
     let mut parser = Parser { text: &text, at: 0, file: path, scopes, depth, nested: 0, copied: 0 };
@@ -65,11 +65,11 @@ impl Parser<'_> {
         Some(c)
     }
 
-    fn place(&self) -> Place {
+    fn location(&self) -> Location {
         let before = &self.text[..self.at];
         // nats-server counts the line break before a line as its first column; so do we.
         let line_start = before.rfind('\n').unwrap_or(0);
-        Place {
+        Location {
             file: self.file.to_path_buf(),
             line: before.matches('\n').count() + 1,
             column: before[line_start..].chars().count(),
@@ -77,7 +77,7 @@ impl Parser<'_> {
     }
 
     fn error(&self, what: impl Into<String>) -> ConfError {
-        ConfError { place: Some(self.place()), what: what.into() }
+        ConfError { location: Some(self.location()), what: what.into() }
     }
 
     /// Skips white space, comments and the separators between entries.
@@ -121,7 +121,7 @@ impl Parser<'_> {
                 }
                 Some(_) => {}
             }
-            let place = self.place();
+            let location = self.location();
             let key = self.key()?;
             self.skip_spaces();
             let entries = if key == "include" && !self.rest().starts_with([':', '=']) {
@@ -131,7 +131,7 @@ impl Parser<'_> {
                     self.next();
                 }
                 let item = self.item()?;
-                vec![Entry { key: key.to_ascii_lowercase(), item, place }]
+                vec![Entry { key: key.to_ascii_lowercase(), item, location }]
             };
             if let Some(scope) = self.scopes.last_mut() {
                 scope.extend(entries);
@@ -165,7 +165,7 @@ impl Parser<'_> {
         while self.peek().is_some_and(char::is_whitespace) {
             self.next();
         }
-        let place = self.place();
+        let location = self.location();
         let value = match self.peek() {
             None => return Err(self.error("a value is missing")),
             Some(open @ ('{' | '[')) => {
@@ -193,7 +193,7 @@ impl Parser<'_> {
                 }
             }
         };
-        Ok(Item { value, place })
+        Ok(Item { value, location })
     }
 
     fn list(&mut self) -> Result<Vec<Item>> {
@@ -212,7 +212,7 @@ impl Parser<'_> {
     }
 
     fn quoted(&mut self, quote: char) -> Result<String> {
-        let start = self.place();
+        let start = self.location();
         self.next();
         let mut text = String::new();
         while let Some(c) = self.next() {
@@ -223,7 +223,7 @@ impl Parser<'_> {
             }
         }
         Err(ConfError {
-            place: Some(start),
+            location: Some(start),
             what: format!("a text is not closed: {quote} is missing"),
         })
     }
@@ -245,7 +245,7 @@ impl Parser<'_> {
 
     /// `(`, lines, and `)` alone on a line.
     fn raw_block(&mut self) -> Result<String> {
-        let start = self.place();
+        let start = self.location();
         self.next();
         let mut len = 0;
         for line in self.rest().split_inclusive('\n') {
@@ -258,7 +258,7 @@ impl Parser<'_> {
         }
         let what =
             "a block in parentheses is not closed: a line with ')' alone is missing".to_owned();
-        Err(ConfError { place: Some(start), what })
+        Err(ConfError { location: Some(start), what })
     }
 
     /// Returns the value of a variable: a key of this block, of one around it, or of the environment.
@@ -274,7 +274,7 @@ impl Parser<'_> {
             return Ok(entry.item.clone());
         }
         match std::env::var(name) {
-            Ok(text) => Ok(Item { value: bare(&text), place: self.place() }),
+            Ok(text) => Ok(Item { value: bare(&text), location: self.location() }),
             Err(_) => Err(self.error(format!("variable reference for '{name}' can not be found"))),
         }
     }
@@ -308,7 +308,7 @@ fn bare(word: &str) -> Value {
         "false" | "no" | "off" => return Value::Bool(false),
         _ => {}
     }
-    if let Some(number) = sized(word) {
+    if let Some(number) = parse_size(word) {
         return Value::Int(number);
     }
     let numeric = word.starts_with(|c: char| c.is_ascii_digit() || c == '-');
@@ -395,7 +395,7 @@ mod tests {
         assert!(wrong(&"a {".repeat(50_000)).ends_with("blocks and lists nest more than 100 deep"));
         let ten = |name: char, of: char| format!("{name}: [{}]\n", format!("${of} ").repeat(10));
         let text: String = ('b'..='z').zip('a'..).map(|(name, of)| ten(name, of)).collect();
-        let told = wrong(&format!("a: 1\n{text}"));
-        assert!(told.ends_with("variables stand for more than 100000 values"), "{told}");
+        let message = wrong(&format!("a: 1\n{text}"));
+        assert!(message.ends_with("variables stand for more than 100000 values"), "{message}");
     }
 }

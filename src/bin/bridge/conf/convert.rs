@@ -3,34 +3,34 @@
 
 use windtunnel::kernel::Span;
 
-use super::{ConfError, Entry, Result, Value, sized};
+use super::{ConfError, Entry, Result, Value, parse_size};
 
 impl Entry {
     /// Returns the error for an unknown key.
     pub(crate) fn unknown(&self) -> ConfError {
-        self.wrong(format!("unknown field {:?}", self.key))
+        self.error(format!("unknown field {:?}", self.key))
     }
 
-    pub(crate) fn wrong(&self, what: impl Into<String>) -> ConfError {
-        ConfError { place: Some(self.place.clone()), what: what.into() }
+    pub(crate) fn error(&self, what: impl Into<String>) -> ConfError {
+        ConfError { location: Some(self.location.clone()), what: what.into() }
     }
 
-    fn wanted(&self, what: &str) -> ConfError {
-        self.wrong(format!("{:?} wants {what}", self.key))
+    fn expected(&self, what: &str) -> ConfError {
+        self.error(format!("{:?} wants {what}", self.key))
     }
 
     pub(crate) fn text(&self) -> Result<String> {
         match &self.item.value {
             Value::Text(text) => Ok(text.clone()),
             Value::Int(number) => Ok(number.to_string()),
-            _ => Err(self.wanted("a text")),
+            _ => Err(self.expected("a text")),
         }
     }
 
     pub(crate) fn boolean(&self) -> Result<bool> {
         match self.item.value {
             Value::Bool(on) => Ok(on),
-            _ => Err(self.wanted("true or false")),
+            _ => Err(self.expected("true or false")),
         }
     }
 
@@ -38,7 +38,7 @@ impl Entry {
     pub(crate) fn number(&self, max: i64) -> Result<i64> {
         match self.item.value {
             Value::Int(number) if (0..=max).contains(&number) => Ok(number),
-            _ => Err(self.wanted(&format!("a number from 0 to {max}"))),
+            _ => Err(self.expected(&format!("a number from 0 to {max}"))),
         }
     }
 
@@ -46,15 +46,15 @@ impl Entry {
     pub(crate) fn size(&self) -> Result<u64> {
         let number = match &self.item.value {
             Value::Int(number) => Some(*number),
-            Value::Text(text) => sized(text),
+            Value::Text(text) => parse_size(text),
             _ => None,
         };
         let number = number.and_then(|number| u64::try_from(number).ok());
-        number.ok_or_else(|| self.wanted("a size such as 1048576 or 128KB"))
+        number.ok_or_else(|| self.expected("a size such as 1048576 or 128KB"))
     }
 
     /// The most bytes of something; none for -1, which says nothing.
-    pub(crate) fn most(&self) -> Result<Option<u64>> {
+    pub(crate) fn size_limit(&self) -> Result<Option<u64>> {
         if matches!(self.item.value, Value::Int(-1)) { Ok(None) } else { self.size().map(Some) }
     }
 
@@ -62,7 +62,7 @@ impl Entry {
     pub(crate) fn port(&self) -> Result<i32> {
         match self.item.value {
             Value::Int(port @ -1..=65_535) => Ok(port as i32),
-            _ => Err(self.wanted("a port from 0 to 65535, or -1 for any that is free")),
+            _ => Err(self.expected("a port from 0 to 65535, or -1 for any that is free")),
         }
     }
 
@@ -77,14 +77,14 @@ impl Entry {
                 .and_then(|nanos| u64::try_from(nanos).ok()),
             _ => None,
         };
-        nanos.map(Span).ok_or_else(|| self.wanted("a duration such as \"2m\" or \"500ms\""))
+        nanos.map(Span).ok_or_else(|| self.expected("a duration such as \"2m\" or \"500ms\""))
     }
 
     /// One text or a list of them.
     pub(crate) fn texts(&self) -> Result<Vec<String>> {
         let text = |value: &Value| match value {
             Value::Text(text) => Ok(text.clone()),
-            _ => Err(self.wanted("texts")),
+            _ => Err(self.expected("texts")),
         };
         match &self.item.value {
             Value::List(items) => items.iter().map(|item| text(&item.value)).collect(),
@@ -99,7 +99,7 @@ impl Entry {
                 let port = port.parse().ok().filter(|port| (-1..=65_535).contains(port))?;
                 Some((host.trim_start_matches('[').trim_end_matches(']').to_owned(), port))
             });
-            let (host, port) = parts.ok_or_else(|| self.wanted("a port or host:port"))?;
+            let (host, port) = parts.ok_or_else(|| self.expected("a port or host:port"))?;
             return Ok((Some(host).filter(|host| !host.is_empty()), port));
         }
         Ok((None, self.port()?))
@@ -116,8 +116,8 @@ mod tests {
         assert_eq!(entry("ping_interval: \"2s\"").span().unwrap(), Span::secs(2));
         assert_eq!(entry("ping_interval: 2").span().unwrap(), Span::secs(2));
         assert_eq!(entry("max: \"128KB\"").size().unwrap(), 131_072);
-        assert_eq!(entry("max_file: -1").most().unwrap(), None);
-        assert_eq!(entry("max_file: 1KB").most().unwrap(), Some(1_024));
+        assert_eq!(entry("max_file: -1").size_limit().unwrap(), None);
+        assert_eq!(entry("max_file: 1KB").size_limit().unwrap(), Some(1_024));
         assert_eq!(entry("http: 8222").address().unwrap(), (None, 8222));
         let address = entry("http: 127.0.0.1:-1").address().unwrap();
         assert_eq!(address, (Some("127.0.0.1".to_owned()), -1));
