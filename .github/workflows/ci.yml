@@ -1,30 +1,79 @@
-# Everything that must hold, on every push and pull request.
+# Tests every push and pull request, and publishes the page of main once all tests have passed.
 name: ci
 
 on:
   push:
     branches: [main]
   pull_request:
+  workflow_dispatch:
 
 permissions:
   contents: read
 
+env:
+  # Pinned here and not in rust-toolchain.toml, which would force a download on every machine.
+  RUST_VERSION: "1.95.0"
+
 jobs:
-  test:
-    runs-on: ubuntu-latest
+  # Needs nothing but Rust.
+  cargo-test:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
+      - uses: dtolnay/rust-toolchain@master
+        with:
+          toolchain: ${{ env.RUST_VERSION }}
+      - uses: Swatinem/rust-cache@v2
+      - run: cargo test --locked --no-fail-fast
+
+  # Everything: lints, the real nats-server, official clients, and the page in a browser.
+  xtask-test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: dtolnay/rust-toolchain@master
+        with:
+          toolchain: ${{ env.RUST_VERSION }}
+          components: clippy, rustfmt
+          targets: wasm32-unknown-unknown
       - uses: actions/setup-node@v4
         with:
           node-version: 22
+          cache: npm
       - uses: actions/setup-python@v5
         with:
           python-version: "3.12"
+      - uses: Swatinem/rust-cache@v2
+      # After rust-cache, so that it is saved first: rust-cache empties the folders in target/ that it does
+      # not know.
       - uses: actions/cache@v4
         with:
-          path: |
-            ~/.cargo/registry
-            target/tools
-          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs') }}
+          path: target/tools
+          key: tools-${{ runner.os }}-${{ hashFiles('xtask/src/tools.rs') }}
       - run: .ci/run
+      - uses: actions/upload-pages-artifact@v3
+        with:
+          path: dist
+
+  # Publishes the very files that the browser tests have used.
+  publish:
+    if: github.ref == 'refs/heads/main' && github.event_name != 'pull_request'
+    needs: [cargo-test, xtask-test]
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      pages: write
+      id-token: write
+    concurrency: pages
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - id: deployment
+        uses: actions/deploy-pages@v4
