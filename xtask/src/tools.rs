@@ -41,12 +41,18 @@ fn cargo_install(sh: &Shell, package: &str, program: &str, version: &str) -> Res
         return Ok(());
     }
     println!(
-        "Compiling {package} {version} into target/tools (only once; about two minutes on two cores)"
+        "Compiling {package} {version} into target/tools: only once, and about 2 to 4 minutes on two cores"
     );
     // Optimising would take longer than the tool will ever run. The default features are for downloads.
-    cmd!(sh, "cargo install --debug --locked --force --no-default-features --root {folder} {package}@{version}")
-        .env("CARGO_PROFILE_DEV_DEBUG", "false")
-        .run()?;
+    let install = || {
+        cmd!(sh, "cargo install --debug --force --no-default-features --root {folder} {package}@{version}")
+            .env("CARGO_PROFILE_DEV_DEBUG", "false")
+    };
+    if install().arg("--locked").run().is_err() {
+        // A mirror of the registry may lack one of the locked versions.
+        println!("Trying again with other compatible versions of its dependencies");
+        install().run()?;
+    }
     Ok(())
 }
 
