@@ -2,7 +2,7 @@
 
 use windtunnel::kernel::{EventKind, Span};
 use windtunnel::server::Frame;
-use windtunnel::view::base::names::Cast;
+use windtunnel::view::base::names::Names;
 use windtunnel::view::events::wire;
 use windtunnel::view::model::LinkKind;
 use windtunnel::view::{Entity, LayoutHints, Player, PlayerCommand, caption, inspect};
@@ -60,10 +60,10 @@ fn two_clusters_are_the_same_world_every_time_and_from_every_moment_on() {
 #[test]
 fn everything_that_happens_between_two_clusters_is_told() {
     let world = played();
-    let cast = Cast::new(&world);
+    let names = Names::new(&world);
     let mut over_leafs = 0;
     for event in world.sim().trace().iter() {
-        let text = caption::event(cast, event).text();
+        let text = caption::event(names, event).text();
         assert!(!text.trim_matches(['.', ' ']).is_empty(), "{:?}", event.kind);
         if let EventKind::Sent { frame: Frame::Leaf(op), .. } = &event.kind {
             over_leafs += 1;
