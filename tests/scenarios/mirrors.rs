@@ -5,6 +5,7 @@ use windtunnel::client::{Call, Draft, Outcome};
 use windtunnel::kernel::{EventKind, Span, Time};
 use windtunnel::server::{self, SourcingNote};
 use windtunnel::world::Note;
+use windtunnel::world::check::sourcings_have_caught_up;
 
 use crate::cluster::{Cluster, api};
 
@@ -358,4 +359,75 @@ fn a_stream_of_a_cluster_tells_where_else_its_messages_are() {
         .collect();
     assert_eq!(names, ["O", "M"]);
     assert!(cluster.client("app").stream_info("M").get("alternates").is_none());
+}
+
+/// The numbers are those of nats-server 2.15.1.
+#[test]
+fn a_flow_control_response_from_before_a_reset_acknowledges_nothing() {
+    let mut cluster = Cluster::of(3).stream("S", r#""retention":"workqueue","num_replicas":3"#);
+    let config = r#"{"stream_name":"S","config":{"durable_name":"C","deliver_subject":"d",
+        "ack_policy":"flow_control","flow_control":true,"idle_heartbeat":1000000000}}"#;
+    cluster.client("app").api("CONSUMER.CREATE.S.C", config);
+    let mirror = cluster.connect("n1");
+    let flow_request = |cluster: &mut Cluster| {
+        cluster.pass(Span::secs(2));
+        let received = cluster.wire(mirror).received().into_iter();
+        received.filter(|message| message.status == Some(100)).find_map(|m| m.reply).unwrap()
+    };
+    let respond = |cluster: &mut Cluster, to: &str, last: &str| {
+        let headers = [("Nats-Last-Stream", last), ("Nats-Last-Consumer", last)];
+        cluster.wire(mirror).publish_with(to, None, &headers, "");
+        cluster.pass(Span::secs(1));
+    };
+    let sid = cluster.wire(mirror).subscribe("d", None);
+    cluster.client("app").publish(3);
+    let request = flow_request(&mut cluster);
+    // The mirror's leader freezes, its successor resets the consumer, and then the old leader responds.
+    cluster.wire(mirror).unsubscribe(sid);
+    cluster.pass(Span::secs(1));
+    cluster.client("app").api("CONSUMER.RESET.S.C", "");
+    respond(&mut cluster, &request, "3");
+    assert_eq!(cluster.state("S"), (3, 1, 3));
+    cluster.wire(mirror).subscribe("d", None);
+    cluster.client("app").publish(1);
+    let request = flow_request(&mut cluster);
+    respond(&mut cluster, &request, "4");
+    assert_eq!(cluster.state("S"), (0, 5, 4));
+}
+
+/// So does nats-server 2.15.1.
+#[test]
+fn a_second_consumer_hides_the_loss_of_the_first_until_the_next_message() {
+    let mut cluster = with_streams(&[ORIGIN, r#"{"name":"ALL","sources":[{"name":"O"}]}"#]);
+    cluster.client("app").publish_to("o", 1, &[]);
+    cluster.pass(Span::secs(2));
+    let lose_consumer = |cluster: &mut Cluster, has_twin: bool| {
+        let (_, _, server) = cluster.world.servers().next().unwrap();
+        let name = cluster.world.sourcings()[0].consumer().unwrap().clone();
+        let config = server.stream("O").unwrap().consumers[&name].consumer.config().clone();
+        if has_twin {
+            // As if the source's request had arrived a second time.
+            let again = format!(
+                r#"{{"stream_name":"O","config":{{"deliver_subject":"{}","ack_policy":"none",
+                "flow_control":true,"idle_heartbeat":1000000000,"direct":true,"sourcing":true}}}}"#,
+                config.deliver_subject
+            );
+            assert_eq!(cluster.client("app").api("CONSUMER.CREATE.O", &again).get("error"), None);
+        }
+        let deleted = cluster.client("app").api(&format!("CONSUMER.DELETE.O.{name}"), "");
+        assert_eq!(deleted["success"], true);
+    };
+    lose_consumer(&mut cluster, true);
+    cluster.pass(Span::secs(60));
+    assert_eq!(cluster.moments("ALL", |what| *what == SourcingNote::Asked).len(), 1);
+    assert_eq!(cluster.world.sourcings()[0].origin_server, None);
+    assert_eq!(sourcings_have_caught_up(&cluster.world), Ok(()));
+    cluster.client("app").publish_to("o", 1, &[]);
+    assert!(sourcings_have_caught_up(&cluster.world).is_err());
+    cluster.pass(Span::secs(5));
+    assert_eq!(cluster.state("ALL"), (2, 1, 2));
+    assert_eq!(sourcings_have_caught_up(&cluster.world), Ok(()));
+    // Without a second consumer nothing delivers to it, and the check objects.
+    lose_consumer(&mut cluster, false);
+    assert!(sourcings_have_caught_up(&cluster.world).is_err());
 }

@@ -46,7 +46,10 @@ const SEEDS: u64 = 50;
 /// 718: a consumer's leader whose replica of the stream lagged behind terminated the tasks it did not have
 /// yet.
 /// 71, 95: a server that was told to shut down while it was frozen did so after everything was healed.
-const FOUND: &[u64] = &[718, 71, 95];
+/// 1225058: a late flow control response acknowledged messages that a restarted consumer had not delivered,
+/// and they stayed in the work queue.
+/// 1233467: an idle source lives on the heartbeats of a second consumer, which the check did not allow.
+const FOUND: &[u64] = &[718, 71, 95, 1_225_058, 1_233_467];
 
 /// The number of worlds with unrestrained faults that the test command runs.
 const UNRESTRAINED: u64 = 50;

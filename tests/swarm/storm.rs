@@ -10,7 +10,7 @@ use windtunnel::world::Input;
 use windtunnel::world::check::{
     Acknowledged, AtHome, Tasks, Violation, all_is_handed_on, has_converged, has_recovered,
     mirrors_agree, mirrors_are_complete, nothing_goes_before_its_mirror_has_it, sources_agree,
-    sources_are_complete,
+    sources_are_complete, sourcings_have_caught_up,
 };
 use windtunnel::world::faults::{CRASH, LOSE_DISK, POWER_CUT};
 
@@ -243,11 +243,12 @@ impl Storm {
         self.acknowledged.nothing_is_lost(&self.cluster.world)?;
         mirrors_are_complete(&self.cluster.world)?;
         sources_are_complete(&self.cluster.world)?;
+        sourcings_have_caught_up(&self.cluster.world)?;
         all_is_handed_on(&self.cluster.world, &self.acknowledged)?;
         self.tasks.all_are_done(&self.cluster.world, &self.acknowledged)
     }
 
-    /// Describes a stream or consumer that still moves, or a mirror or source that lags behind.
+    /// Describes a stream or consumer that still moves.
     fn is_busy(&self) -> Option<String> {
         let world = &self.cluster.world;
         for (_, _, server) in world.servers() {
@@ -259,9 +260,7 @@ impl Storm {
                 }
             }
         }
-        let mut followers = world.sourcings().into_iter();
-        let late = followers.find(|view| view.behind > 0 || view.origin_server.is_none())?;
-        Some(format!("{} lags behind {}", late.stream, late.sourcing.origin()))
+        None
     }
 }
 

@@ -243,6 +243,9 @@ impl Leader<'_, '_> {
         state.redelivered = Default::default();
         state.queue.clear();
         state.held.clear();
+        if let Some(flow) = &mut state.flow {
+            flow.reset();
+        }
         state.delayed = None;
         state.next_sseq = sseq;
         state.next_dseq = 1;

@@ -21,11 +21,13 @@ pub(super) struct Flow {
     outstanding: u64,
     /// The reply subject of the open flow control request, and the bytes it covers.
     asked: Option<(Subject, u64)>,
+    /// True if the consumer was reset since the open request was sent.
+    is_stale: bool,
 }
 
 impl Flow {
     pub(super) fn new() -> Self {
-        Self { window: FIRST_WINDOW, outstanding: 0, asked: None }
+        Self { window: FIRST_WINDOW, outstanding: 0, asked: None, is_stale: false }
     }
 
     /// Returns whether the window is full, so that nothing more may be sent.
@@ -54,6 +56,13 @@ impl Flow {
 
     fn ask(&mut self, subject: Subject) {
         self.asked = Some((subject, self.outstanding));
+        self.is_stale = false;
+    }
+
+    /// Handles a reset of the consumer: the response to the open request is about deliveries that no longer
+    /// count.
+    pub(super) fn reset(&mut self) {
+        self.is_stale = true;
     }
 
     /// Accepts a response if it belongs to the open request. Returns whether it does.
@@ -79,12 +88,13 @@ impl Leader<'_, '_> {
     }
 
     pub(super) fn flow_response(&mut self, subject: &str, headers: Option<&Headers>) {
-        let flow = self.state.flow.as_mut();
-        if !flow.is_some_and(|flow| flow.answered(subject)) {
+        let Some(flow) = &mut self.state.flow else { return };
+        if !flow.answered(subject) {
             return;
         }
+        let is_stale = flow.is_stale;
         self.state.needs_delivery = true;
-        if self.settings.config.ack_policy == AckPolicy::FlowControl {
+        if self.settings.config.ack_policy == AckPolicy::FlowControl && !is_stale {
             let number = |name: &str| headers?.get(name)?.parse::<u64>().ok();
             if let Some(sseq) = number("Nats-Last-Stream").filter(|sseq| *sseq > 0) {
                 let dseq = number("Nats-Last-Consumer").unwrap_or(0);

@@ -11,6 +11,7 @@
 //! | messages of a source come once, in order | always | [`sources_agree`] |
 //! | no message of an origin is missing | once caught up | [`mirrors_are_complete`] |
 //! | no message of a source is missing | once caught up | [`sources_are_complete`] |
+//! | mirrors and sources catch up | some time after the last fault | [`sourcings_have_caught_up`] |
 //! | an origin removes only what its mirror has | always | [`nothing_goes_before_its_mirror_has_it`] |
 //! | the mirror gets all of it | once caught up | [`all_is_handed_on`] |
 //! | subjects that links deny stay in their cluster | always | [`AtHome`] |
@@ -24,6 +25,7 @@
 
 mod acknowledged;
 mod at_home;
+mod caught_up;
 mod converged;
 mod copies;
 mod handed_on;
@@ -41,6 +43,7 @@ use crate::kernel::ProcId;
 
 pub use acknowledged::{Acked, Acknowledged};
 pub use at_home::AtHome;
+pub use caught_up::sourcings_have_caught_up;
 pub use converged::has_converged;
 pub use copies::copies_agree;
 pub use handed_on::{all_is_handed_on, nothing_goes_before_its_mirror_has_it};
@@ -128,7 +131,7 @@ pub enum Violation {
         server: ProcId,
     },
     /// A work queue still has a message, or nobody acknowledged it.
-    #[error("work queue {stream}: sequence {seq} is not done and gone on {server:?}")]
+    #[error("work queue {stream}: sequence {seq} is still on {server:?}, or was never done")]
     TaskLeft {
         /// The stream.
         stream: Arc<str>,
