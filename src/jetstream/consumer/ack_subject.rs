@@ -1,11 +1,7 @@
-//! The subjects on which clients acknowledge, and all others that the leader of a consumer subscribes to.
+//! The subjects on which clients acknowledge.
 
 use crate::kernel::Time;
-use crate::nats::api::AckPolicy;
-use crate::nats::{Subject, hash8};
-
-use super::Consumer;
-use super::settings::Settings;
+use crate::nats::Subject;
 
 /// The numbers in an ack subject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,19 +35,6 @@ fn push_number(text: &mut String, mut number: u64) {
     text.push_str(str::from_utf8(&digits[from..]).unwrap_or_default());
 }
 
-/// The purpose of a subscription of a consumer's leader.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Port {
-    /// Requests for messages: [`Consumer::pull`].
-    Pull,
-    /// Acknowledgements: [`Consumer::ack`].
-    Ack,
-    /// Flow control responses: [`Consumer::flow_response`].
-    Flow,
-    /// Requests to reset it: [`Consumer::reset`].
-    Reset,
-}
-
 impl AckSubject {
     /// Reads an ack subject: 9 tokens without domain and account, 11 or more with them. None if one of its
     /// numbers is invalid.
@@ -77,43 +60,18 @@ impl AckSubject {
             Self { deliveries: number(deliveries)?, sseq: number(sseq)?, dseq: number(dseq)? };
         (read.sseq > 0).then_some(read)
     }
-}
 
-impl Settings {
     /// Returns the subject on which a message is acknowledged.
-    pub(super) fn ack_subject(&self, ack: AckSubject, stored: Time, pending: u64) -> Subject {
-        let AckSubject { deliveries, sseq, dseq } = ack;
-        let mut text = String::with_capacity(self.ack_prefix.len() + 64);
-        text.push_str(&self.ack_prefix);
+    pub(super) fn format(self, prefix: &str, stored: Time, pending: u64) -> Subject {
+        let Self { deliveries, sseq, dseq } = self;
+        let mut text = String::with_capacity(prefix.len() + 64);
+        text.push_str(prefix);
         push_number(&mut text, deliveries);
         for number in [sseq, dseq, stored.unix_ns(), pending] {
             text.push('.');
             push_number(&mut text, number);
         }
         text.into()
-    }
-}
-
-impl Consumer {
-    /// Returns the subjects that the leader subscribes to, for an account and, perhaps, a domain.
-    pub fn subscriptions(&self, account: &str, domain: Option<&str>) -> Vec<(Subject, Port)> {
-        let Settings { stream, name, config, .. } = &self.settings;
-        let scope = format!("{}.{}", domain.unwrap_or("_"), hash8(account));
-        let mut subjects = Vec::new();
-        // Clients do not use the consumer of a mirror or source, except for flow control.
-        if !config.direct {
-            subjects.push((format!("$JS.API.CONSUMER.MSG.NEXT.{stream}.{name}"), Port::Pull));
-            subjects.push((format!("$JS.API.CONSUMER.RESET.{stream}.{name}"), Port::Reset));
-        }
-        if !matches!(config.ack_policy, AckPolicy::None | AckPolicy::FlowControl) {
-            subjects.push((format!("$JS.ACK.{stream}.{name}.*.*.*.*.*"), Port::Ack));
-            subjects.push((format!("$JS.ACK.{scope}.{stream}.{name}.*.*.*.*.>"), Port::Ack));
-        }
-        if config.flow_control {
-            subjects.push((format!("$JS.FC.{stream}.{name}.*"), Port::Flow));
-            subjects.push((format!("$JS.FC.{scope}.{stream}.{name}.*"), Port::Flow));
-        }
-        subjects.into_iter().map(|(subject, port)| (subject.into(), port)).collect()
     }
 }
 

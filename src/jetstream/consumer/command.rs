@@ -3,7 +3,7 @@
 use crate::kernel::Time;
 use crate::nats::Subject;
 
-use super::Pair;
+use super::sequence::Pair;
 
 /// A change to a consumer's record. Every replica applies the same ones in the same order.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use crate::nats::api::{ApiError, ConsumerAdvisory};
 use crate::nats::{Headers, Subject};
 
 use super::leader::Leader;
-use super::status::{status, unserved};
+use super::status::status;
 use super::validate::is_group_name;
 use super::{Consumer, Cx};
 
@@ -93,11 +93,7 @@ impl Consumer {
             return Err(ApiError::INVALID_PRIORITY_GROUP);
         }
         cx.advise(ConsumerAdvisory::Unpinned { group: group.into(), reason: "admin" });
-        self.with_leader(cx, |leader| {
-            leader.state.pin = None;
-            leader.state.needs_delivery = true;
-            leader.deliver();
-        });
+        self.with_leader(cx, |leader| leader.unpin());
         Ok(())
     }
 
@@ -124,8 +120,7 @@ impl Consumer {
             return false;
         }
         for request in self.requests() {
-            let (batch, bytes) = (request.batch, request.bytes);
-            cx.out.push(unserved(&request.reply, 409, "Server Shutdown", batch, bytes));
+            cx.out.push(request.unserved(409, "Server Shutdown"));
         }
         self.requests().next().is_some()
     }
@@ -134,7 +129,7 @@ impl Consumer {
     pub fn deleted(&mut self, cx: &mut Cx<'_>) {
         let Some(lead) = self.lead.take() else { return };
         cx.advise(ConsumerAdvisory::Deleted);
-        for request in lead.waiting.iter() {
+        for request in lead.pulls().iter() {
             cx.out.push(status(&request.reply, 409, "Consumer Deleted"));
         }
     }

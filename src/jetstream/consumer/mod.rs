@@ -28,55 +28,70 @@
 //! calls [`Consumer::reconfigure`] (also for a pause) on every replica.
 //!
 //! A clone of a consumer is its snapshot; call [`Consumer::unlead`] before installing it.
+//!
+//! # The parts of a leader
+//!
+//! Each owns its state and is tested alone; `leader` calls them in order, and none of them calls it.
+//!
+//! | part | knows |
+//! | --- | --- |
+//! | `cursor` | the next new message, and how many follow |
+//! | `pending_acks` | the ack floor, ack waits and redeliveries |
+//! | `waiting_pulls` | which pull request gets the next message, and when each ends |
+//! | `priority_group` | the pinned client, and the thresholds of overflow |
+//! | `flow_control` | the window of a push consumer |
+//! | `pacing` | delays by the rate limit and the original replay rate |
+//! | `activity` | whether anybody uses the consumer |
+//! | `replication` | the outputs that wait for a commit |
+//! | `wakeup` | when the delivery loop runs |
 
-mod ack;
 mod ack_subject;
+mod activity;
 mod admit;
-mod change;
-mod choose;
 mod command;
-mod cx;
-mod deliver;
+mod context;
+mod cursor;
 mod events;
-mod flow;
+mod flow_control;
 mod leader;
-mod leader_state;
+mod nanos;
 mod output;
-mod pending;
-mod pull;
-mod queue;
-mod rate;
+mod pacing;
+mod pending_acks;
+mod priority_group;
+mod pull_request;
 mod record;
+mod redelivery_queue;
+mod replication;
 mod saved;
-mod send;
+mod sequence;
 mod settings;
 mod start;
 mod status;
 #[cfg(test)]
 mod tests;
-mod timers;
+mod token_bucket;
 mod validate;
 mod view;
-mod waiting;
+mod waiting_pulls;
+mod wakeup;
 
 use std::sync::Arc;
 
 use crate::kernel::Time;
-use crate::nats::api::{ConsumerConfig, ConsumerInfo, Storage};
+use crate::nats::api::{ConsumerConfig, ConsumerInfo};
 
-use leader::Leader;
-use leader_state::LeaderState;
+use leader::{Leader, LeaderState};
 use record::Record;
 use settings::Settings;
 
-pub use ack_subject::Port;
 pub use admit::{Admitted, Surroundings, admit, agree, with_pause, with_server};
-pub use change::same_filters;
 pub use command::ConsumerCommand;
-pub use cx::Cx;
+pub use context::Cx;
 pub use output::{Happening, Output};
-pub use record::Pair;
 pub use saved::{SavedConsumer, SavedPending, SavedState};
+pub use sequence::Pair;
+pub use settings::same_filters;
 pub use view::{PendingView, WaitingView};
 
 /// A consumer on one server.
@@ -126,11 +141,9 @@ impl Consumer {
     /// host adds `cluster`.
     pub fn lead(&mut self, cx: &mut Cx<'_>, replicated: bool, active: bool) -> ConsumerInfo {
         self.settings.set_threshold(cx.rng);
-        let config = &self.settings.config;
-        let has_file = cx.stream.storage == Storage::File && !config.mem_storage;
-        let state = LeaderState::new(replicated, has_file, config.max_waiting);
+        let state = LeaderState::new(&self.settings, &self.record, cx, replicated, active);
         let state = self.lead.insert(Box::new(state));
-        Leader { settings: &self.settings, record: &mut self.record, state, cx }.start(active)
+        Leader::new(&self.settings, &mut self.record, state, cx).start()
     }
 
     /// Ends this server's leadership. Sends nothing.
@@ -141,18 +154,18 @@ impl Consumer {
     /// Returns the leader, to handle an event; none if another server leads.
     fn leader<'a, 'c>(&'a mut self, cx: &'a mut Cx<'c>) -> Option<Leader<'a, 'c>> {
         let state = self.lead.as_mut()?;
-        Some(Leader { settings: &self.settings, record: &mut self.record, state, cx })
+        Some(Leader::new(&self.settings, &mut self.record, state, cx))
     }
 
     /// Switches between a single replica and a group. Everything proposed must be applied. Waiting pull
     /// requests stay.
     pub fn set_replicated(&mut self, replicated: bool) {
         if let Some(state) = &mut self.lead {
-            state.replicated = replicated;
+            state.set_replicated(replicated);
         }
         if !replicated {
             // Waiting requests are only recorded where another leader could take over.
-            self.record.pulls = Default::default();
+            self.record.take_pulls();
         }
     }
 

@@ -8,7 +8,7 @@ use crate::kernel::Span;
 use crate::nats::api::{ConsumerAdvisory, ConsumerInfo};
 use crate::nats::{Headers, Message, Subject};
 
-use super::ConsumerCommand;
+use super::command::ConsumerCommand;
 
 /// An action that a consumer asks its host for, or an event that it reports.
 #[derive(Debug, Clone, PartialEq, Eq)]

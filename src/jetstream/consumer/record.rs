@@ -1,7 +1,7 @@
 //! The part of a consumer that its group replicates: deliveries, acknowledgements, pending messages.
 //!
 //! It changes by [`ConsumerCommand`]s only, on every replica in the same order. The leader works with a copy
-//! of its own (see [`super::leader_state`]), which is ahead of the record until its commands are committed,
+//! of its own (see [`super::pending_acks`]), which is ahead of the record until its commands are committed,
 //! and copies the record when its leadership begins.
 
 use crate::jetstream::cow::CowMap;
@@ -9,48 +9,80 @@ use crate::kernel::Time;
 use crate::nats::Subject;
 use crate::nats::api::AckPolicy;
 
-use super::{ConsumerCommand, Output};
-
-/// A position: the number of a delivery, and a sequence of the stream.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Pair {
-    /// The number of the delivery.
-    pub dseq: u64,
-    /// The sequence in the stream.
-    pub sseq: u64,
-}
-
-/// A message pending acknowledgement.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Pending {
-    /// The number of its first delivery.
-    pub(super) dseq: u64,
-    /// The start of its ack wait, in nanoseconds of virtual time. A negative acknowledgement with a delay may
-    /// put it before the beginning of the simulation.
-    pub(super) at: i64,
-}
+use super::command::ConsumerCommand;
+use super::output::Output;
+use super::sequence::{Pair, Pending, floor_after};
 
 /// The state that every replica of a consumer has.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct Record {
     /// True if the start of the consumer is saved, so that it need never be determined again. Only one that
     /// is not replicated and has a file saves it.
-    pub(super) started: bool,
+    started: bool,
     /// True if a leader has replicated the start of the consumer. The next leader would determine another one
     /// by now.
-    pub(super) begun: bool,
-    pub(super) delivered: Pair,
-    pub(super) floor: Pair,
-    pub(super) pending: CowMap<u64, Pending>,
+    begun: bool,
+    delivered: Pair,
+    floor: Pair,
+    pending: CowMap<u64, Pending>,
     /// The number of redeliveries, by sequence.
-    pub(super) redelivered: CowMap<u64, u64>,
+    redelivered: CowMap<u64, u64>,
     /// The reply subjects of pull requests that wait with the leader.
-    pub(super) pulls: CowMap<Subject, ()>,
-    pub(super) last_delivered: Option<Time>,
-    pub(super) last_acked: Option<Time>,
+    pulls: CowMap<Subject, ()>,
+    last_delivered: Option<Time>,
+    last_acked: Option<Time>,
 }
 
 impl Record {
+    /// Returns the record of a consumer that continues where a backup ends.
+    pub(super) fn restored(
+        delivered: Pair,
+        floor: Pair,
+        pending: CowMap<u64, Pending>,
+        redelivered: CowMap<u64, u64>,
+    ) -> Self {
+        Self { started: true, delivered, floor, pending, redelivered, ..Self::default() }
+    }
+
+    pub(super) fn delivered(&self) -> Pair {
+        self.delivered
+    }
+
+    pub(super) fn floor(&self) -> Pair {
+        self.floor
+    }
+
+    pub(super) fn pending(&self) -> &CowMap<u64, Pending> {
+        &self.pending
+    }
+
+    pub(super) fn redelivered(&self) -> &CowMap<u64, u64> {
+        &self.redelivered
+    }
+
+    pub(super) fn last_delivered(&self) -> Option<Time> {
+        self.last_delivered
+    }
+
+    pub(super) fn last_acked(&self) -> Option<Time> {
+        self.last_acked
+    }
+
+    /// Returns whether a leader has replicated the start of the consumer.
+    pub(super) fn has_begun(&self) -> bool {
+        self.begun
+    }
+
+    /// Sets whether the start of the consumer is saved in a file.
+    pub(super) fn set_start_saved(&mut self, is_saved: bool) {
+        self.started = is_saved;
+    }
+
+    /// Removes and returns the reply subjects of the pull requests that waited with the leader.
+    pub(super) fn take_pulls(&mut self) -> CowMap<Subject, ()> {
+        std::mem::take(&mut self.pulls)
+    }
+
     /// Returns whether it has any state. A consumer without one determines its start when it gets a leader.
     pub(super) fn has_state(&self) -> bool {
         self.started || self.delivered != Pair::default()
@@ -189,30 +221,6 @@ impl Record {
             release(out, sseq);
         }
         release(out, at.sseq);
-    }
-}
-
-/// Returns the ack floor after a message first delivered at `done` is acknowledged or given up.
-///
-/// It is the last delivery when nothing is pending any more; it moves on from `done` if that is the next
-/// after the floor, up to the first message that is still pending; otherwise it stays.
-pub(super) fn floor_after(
-    floor: Pair,
-    done: Pair,
-    delivered: Pair,
-    pending: &CowMap<u64, Pending>,
-) -> Pair {
-    if pending.is_empty() {
-        return delivered;
-    }
-    if done.dseq != floor.dseq.wrapping_add(1) {
-        return floor;
-    }
-    match pending.iter_from(&done.sseq.saturating_add(1)).next() {
-        Some((sseq, next)) if next.dseq > 0 => {
-            Pair { dseq: next.dseq - 1, sseq: sseq.saturating_sub(1) }
-        }
-        _ => done,
     }
 }
 

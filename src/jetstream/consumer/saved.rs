@@ -5,12 +5,14 @@ use std::sync::Arc;
 
 use serde_json::{Map as Object, Value};
 
+use crate::jetstream::cow::CowMap;
 use crate::kernel::Time;
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo, remove_version};
 use crate::nats::json::{self, FromJson, Json, ToJson, Writer, as_json};
 
 use super::Consumer;
-use super::record::{Pair, Pending, Record};
+use super::record::Record;
+use super::sequence::{Pair, Pending};
 use super::settings::Settings;
 
 /// A consumer in a backup.
@@ -157,15 +159,15 @@ impl Consumer {
         let record = &self.record;
         let limited = |pair: Pair| Pair { sseq: pair.sseq.min(last), ..pair };
         let mut state = SavedState {
-            delivered: limited(record.delivered),
-            ack_floor: limited(record.floor),
+            delivered: limited(record.delivered()),
+            ack_floor: limited(record.floor()),
             ..SavedState::default()
         };
-        for (seq, pending) in record.pending.iter().filter(|(seq, _)| **seq <= last) {
+        for (seq, pending) in record.pending().iter().filter(|(seq, _)| **seq <= last) {
             let unix_ns = pending.at.saturating_add(BEGINNING);
             state.pending.insert(*seq, SavedPending { dseq: pending.dseq, unix_ns });
         }
-        for (seq, times) in record.redelivered.iter().filter(|(seq, _)| **seq <= last) {
+        for (seq, times) in record.redelivered().iter().filter(|(seq, _)| **seq <= last) {
             state.redelivered.insert(*seq, *times);
         }
         SavedConsumer { config, state }
@@ -179,21 +181,15 @@ impl Consumer {
         created: Time,
         state: &SavedState,
     ) -> Self {
-        let mut consumer = Self::new(stream, name, config, created);
-        let mut record = Record {
-            started: true,
-            delivered: state.delivered,
-            floor: state.ack_floor,
-            ..Record::default()
-        };
-        for (seq, pending) in &state.pending {
-            let at = pending.unix_ns.saturating_sub(BEGINNING);
-            record.pending.insert(*seq, Pending { dseq: pending.dseq, at });
+        let (mut pending, mut redelivered) = (CowMap::default(), CowMap::default());
+        for (seq, saved) in &state.pending {
+            let at = saved.unix_ns.saturating_sub(BEGINNING);
+            pending.insert(*seq, Pending { dseq: saved.dseq, at });
         }
         for (seq, times) in &state.redelivered {
-            record.redelivered.insert(*seq, *times);
+            redelivered.insert(*seq, *times);
         }
-        consumer.record = record;
-        consumer
+        let record = Record::restored(state.delivered, state.ack_floor, pending, redelivered);
+        Self { record, ..Self::new(stream, name, config, created) }
     }
 }

@@ -4,17 +4,25 @@
 
 use std::sync::Arc;
 
+use crate::jetstream::cow::CowMap;
 use crate::kernel::{Rng, Span, Time};
 use crate::nats::Subject;
-use crate::nats::api::{ConsumerAdvisory, ConsumerConfig, PriorityPolicy};
+use crate::nats::api::{
+    ConsumerAdvisory, ConsumerConfig, ConsumerInfo, PriorityGroupState, StreamConfig,
+};
 use crate::nats::subject::matches;
 
-use super::record::Pending;
+use super::record::Record;
+use super::sequence::Pending;
+use super::token_bucket::TokenBucket;
 
 /// The default inactive threshold of a consumer without a durable name, in nanoseconds.
 const DEFAULT_THRESHOLD: i64 = 5_000_000_000;
 /// The least and the most time that is added to a threshold, in milliseconds.
 const JITTER: (u64, u64) = (100, 999);
+/// The burst of a rate limit if the stream does not limit the message size: the largest message a server
+/// takes.
+const MAX_PAYLOAD: u64 = 1 << 20;
 
 /// The name and configuration of a consumer, and what follows from them.
 #[derive(Debug, Clone)]
@@ -98,11 +106,6 @@ impl Settings {
         };
     }
 
-    /// Returns the time at which it may be deleted if nobody uses it from now on.
-    pub(super) fn inactive_at(&self, now: Time) -> Option<Time> {
-        self.threshold.map(|threshold| now + threshold)
-    }
-
     /// Returns whether it delivers messages on this subject.
     pub(super) fn matches(&self, subject: &str) -> bool {
         self.filters.is_empty() || self.filters.iter().any(|filter| matches(filter, subject))
@@ -118,9 +121,15 @@ impl Settings {
         ConsumerAdvisory::Pause { paused: self.is_paused(now), until }
     }
 
-    /// Returns whether urgent pull requests are served first.
-    pub(super) fn has_classes(&self) -> bool {
-        self.config.priority_policy == PriorityPolicy::Prioritized
+    /// Returns the end of a pause that is not over.
+    pub(super) fn pause_end(&self, now: Time) -> Option<Time> {
+        self.config.pause_until.as_ref().filter(|_| self.is_paused(now)).map(|until| until.at())
+    }
+
+    /// Returns a full token bucket for the rate limit, if there is one.
+    pub(super) fn rate_limit(&self, stream: &StreamConfig, now: Time) -> Option<TokenBucket> {
+        let burst = u64::try_from(stream.max_msg_size).ok().filter(|size| *size > 0);
+        TokenBucket::new(self.config.rate_limit_bps, burst.unwrap_or(MAX_PAYLOAD), now)
     }
 
     /// Returns whether to publish a metric for an acknowledgement.
@@ -151,10 +160,48 @@ impl Settings {
         let end = u64::try_from(pending.at.saturating_add(wait)).unwrap_or(0);
         (wait > 0).then_some(Time(end))
     }
+
+    /// Returns the info about a consumer with this record, as a follower knows it.
+    pub(super) fn info(&self, record: &Record, now: Time) -> ConsumerInfo {
+        let config = &self.config;
+        let pause = config.pause_until.as_ref().map_or(0, |until| until.unix_ns() - unix(now));
+        let group = |group: &String| PriorityGroupState {
+            group: group.clone(),
+            pinned_client_id: String::new(),
+            pinned_ts: Default::default(),
+        };
+        ConsumerInfo {
+            stream_name: self.stream.to_string(),
+            name: self.name.to_string(),
+            created: self.created.into(),
+            config: Arc::clone(config),
+            delivered: record.delivered().info(record.last_delivered()),
+            ack_floor: record.floor().info(record.last_acked()),
+            num_ack_pending: record.pending().len() as u64,
+            num_redelivered: self.num_redelivered(record.redelivered()),
+            num_waiting: 0,
+            num_pending: 0,
+            cluster: None,
+            push_bound: false,
+            paused: pause > 0,
+            pause_remaining: i64::try_from(pause.max(0)).unwrap_or(i64::MAX),
+            ts: now.into(),
+            priority_groups: config.priority_groups.iter().take(1).map(group).collect(),
+        }
+    }
+
+    pub(super) fn num_redelivered(&self, redelivered: &CowMap<u64, u64>) -> u64 {
+        if self.config.max_deliver == 1 { 0 } else { redelivered.len() as u64 }
+    }
+}
+
+/// Returns whether two configurations have the same filters, in any order.
+pub fn same_filters(a: &ConsumerConfig, b: &ConsumerConfig) -> bool {
+    a.filters().count() == b.filters().count() && a.filters().all(|x| b.filters().any(|y| x == y))
 }
 
 /// Converts a virtual time to nanoseconds since 1970.
-pub(super) fn unix(at: Time) -> i128 {
+fn unix(at: Time) -> i128 {
     i128::from(at.unix_ns())
 }
 

@@ -6,13 +6,20 @@ use crate::jetstream::store::MessageStore;
 use crate::nats::Subject;
 use crate::nats::api::{ConsumerConfig, DeliverPolicy, StreamConfig};
 
-use super::leader_state::SkipList;
 use super::settings::Settings;
 
 /// The first sequence a consumer considers, and the messages it delivers before that.
 pub(super) struct Start {
     pub(super) sseq: u64,
     pub(super) skip: Option<SkipList>,
+}
+
+/// The last message of every subject, as it was when the consumer started.
+#[derive(Debug, Clone)]
+pub(super) struct SkipList {
+    pub(super) seqs: Arc<[u64]>,
+    /// The last sequence of the stream at that time.
+    pub(super) resume: u64,
 }
 
 /// Determines the start. In an empty stream it is the next message, and a start before the first message
@@ -30,7 +37,7 @@ pub(super) fn start(settings: &Settings, stream: &StreamConfig, store: &MessageS
         DeliverPolicy::LastPerSubject => {
             let seqs = last_of_each(store, filters);
             let begin = seqs.first().copied().unwrap_or(last);
-            skip = Some(SkipList { seqs, done: 0, resume: last });
+            skip = Some(SkipList { seqs, resume: last });
             begin
         }
         DeliverPolicy::ByStartTime => by_time(config, filters, store),

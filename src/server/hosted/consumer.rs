@@ -123,8 +123,7 @@ impl HostedConsumer {
     /// Subscribes to the subjects that the consumer's leader needs, and unsubscribes from those it no longer
     /// needs.
     fn subscribe(&mut self, cluster: &Cluster) -> Effect {
-        let ports = self.consumer.subscriptions(Account::Global.name(), cluster.domain());
-        self.resubscribe(ports.into_iter().map(|(subject, _)| subject).collect())
+        self.resubscribe(self.consumer.subscriptions(Account::Global.name(), cluster.domain()))
     }
 
     fn resubscribe(&mut self, wanted: Vec<Subject>) -> Effect {

@@ -57,6 +57,18 @@ pub(super) fn stream() -> StreamConfig {
     StreamConfig { num_replicas: 1, ..StreamConfig::new("S", ["s.>"]) }
 }
 
+/// Calls a part of a consumer with an empty stream. Returns the result and the outputs.
+pub(super) fn with_context<T>(now: Time, call: impl FnOnce(&mut Cx<'_>) -> T) -> (T, Vec<Output>) {
+    let mut bench = Bench { now, ..Bench::new("{}") };
+    let mut out = Vec::new();
+    let result = bench.with(|_, cx| {
+        let result = call(cx);
+        out = std::mem::take(cx.out);
+        result
+    });
+    (result, out)
+}
+
 impl Bench {
     /// Returns a consumer without a leader.
     pub(super) fn new(json: &str) -> Self {

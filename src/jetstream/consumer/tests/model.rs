@@ -215,7 +215,7 @@ proptest! {
         replicate(&mut leader, &mut follower);
         // Only followers record which pull requests wait.
         let mut known = follower.consumer.record.clone();
-        known.pulls = Default::default();
+        known.take_pulls();
         prop_assert_eq!(&leader.consumer.record, &known);
         let out: BTreeSet<u64> = follower.consumer.pending().map(|pending| pending.sseq).collect();
         let delivered = follower.consumer.delivered().sseq;

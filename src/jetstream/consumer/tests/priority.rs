@@ -8,8 +8,7 @@ fn json(policy: &str) -> String {
 
 /// Returns the pin ID of the pinned client.
 fn pin(bench: &Bench) -> String {
-    let lead = bench.consumer.lead.as_ref().unwrap();
-    lead.pin.as_ref().unwrap().id.to_string()
+    bench.clone().info().priority_groups[0].pinned_client_id.clone()
 }
 
 #[test]

@@ -6,7 +6,7 @@ const SECOND: i128 = 1_000_000_000;
 
 /// A bucket that fills at a rate and holds at most one burst.
 #[derive(Debug, Clone)]
-pub(super) struct Bucket {
+pub(super) struct TokenBucket {
     /// The rate, in bytes per second.
     rate: i128,
     /// The most bytes it holds.
@@ -16,7 +16,7 @@ pub(super) struct Bucket {
     at: Time,
 }
 
-impl Bucket {
+impl TokenBucket {
     /// Returns a full bucket. None if there is no limit.
     pub(super) fn new(bits_per_second: u64, burst: u64, now: Time) -> Option<Self> {
         if bits_per_second == 0 {
@@ -44,12 +44,12 @@ mod tests {
 
     #[test]
     fn after_the_burst_bytes_come_at_the_rate() {
-        let mut bucket = Bucket::new(80_000, 8_000, Time(0)).unwrap();
+        let mut bucket = TokenBucket::new(80_000, 8_000, Time(0)).unwrap();
         assert_eq!(bucket.take(4_000, Time(0)), Span::ZERO);
         assert_eq!(bucket.take(4_000, Time(0)), Span::ZERO);
         assert_eq!(bucket.take(4_000, Time(0)), Span::millis(400));
         assert_eq!(bucket.take(4_000, Time(400_000_000)), Span::millis(400));
         assert_eq!(bucket.take(4_000, Time(60_000_000_000)), Span::ZERO);
-        assert!(Bucket::new(0, 1, Time(0)).is_none());
+        assert!(TokenBucket::new(0, 1, Time(0)).is_none());
     }
 }

@@ -1,36 +1,37 @@
 //! Acknowledgements by clients: ack, nak, in progress, term, and ack with the next request.
 
+use crate::jetstream::consumer::ack_subject::AckSubject;
+use crate::jetstream::consumer::command::ConsumerCommand;
+use crate::jetstream::consumer::nanos::nanos;
+use crate::jetstream::consumer::output::{Happening, Output};
+use crate::jetstream::consumer::sequence::Pair;
 use crate::kernel::Span;
 use crate::nats::api::{AckPolicy, ConsumerAdvisory};
 use crate::nats::time::parse_go_duration;
 use crate::nats::{Subject, json};
 
-use super::ack_subject::AckSubject;
-use super::leader::Leader;
-use super::leader_state::{LeaderState, nanos};
-use super::record::Pair;
-use super::{ConsumerCommand, Happening, Output};
+use super::Leader;
 
 /// The reason for terminating a message that is no longer in the stream.
-pub(super) const DELETED: &str = "Unacknowledged message was deleted";
+const DELETED: &str = "Unacknowledged message was deleted";
 /// The time until the next check of the ack waits after a nak with a delay.
 const SOON: Span = Span::millis(10);
 
 impl Leader<'_, '_> {
-    pub(super) fn ack(&mut self, subject: &str, reply: Option<&Subject>, body: &[u8]) {
+    pub(crate) fn ack(&mut self, subject: &str, reply: Option<&Subject>, body: &[u8]) {
         let config = &self.settings.config;
         if matches!(config.ack_policy, AckPolicy::None | AckPolicy::FlowControl) {
             return;
         }
         if config.inactive_threshold > 0 {
-            self.state.used(self.settings, self.cx.now);
+            self.state.activity.restart(self.cx.now, self.settings.threshold);
         }
         let Some(ack) = AckSubject::parse(subject) else { return };
         let mut confirm = true;
         match body {
-            b"" | b"+ACK" | b"+OK" => confirm = self.acked(ack, reply, true),
+            b"" | b"+ACK" | b"+OK" => confirm = self.acknowledge(ack, reply, true),
             body if body.starts_with(b"+NXT") => {
-                self.acked(ack, None, true);
+                self.acknowledge(ack, None, true);
                 if let Some(reply) = reply {
                     self.next_request(reply, &body[4..]);
                 }
@@ -52,25 +53,28 @@ impl Leader<'_, '_> {
 
     /// Marks a message as acknowledged or terminated. Returns true if the sender may be answered at once;
     /// otherwise it is answered when the command is applied, or not at all.
-    pub(super) fn acked(&mut self, ack: AckSubject, reply: Option<&Subject>, sample: bool) -> bool {
+    pub(super) fn acknowledge(
+        &mut self,
+        ack: AckSubject,
+        reply: Option<&Subject>,
+        sample: bool,
+    ) -> bool {
         let AckSubject { sseq, mut dseq, .. } = ack;
         let (config, state) = (&self.settings.config, &mut *self.state);
-        if sseq >= state.next_sseq && !config.flow_control {
+        if sseq >= state.cursor.next().sseq && !config.flow_control {
             return false;
         }
-        let was_full = state.is_full(config.max_ack_pending);
+        let was_full = state.acks.is_full(config.max_ack_pending);
         let all = config.ack_policy != AckPolicy::Explicit;
         if all {
-            if dseq <= state.floor.dseq || sseq <= state.floor.sseq {
+            if !state.acks.ack_up_to(Pair { dseq, sseq }) {
                 return true;
             }
-            state.acked_up_to(Pair { dseq, sseq });
-            state.needs_delivery |= was_full;
+            state.wakeup.signal_if(was_full);
             self.cx.happened(Happening::Acked { sseq, all });
-        } else if let Some(pending) = state.pending.remove(&sseq) {
+        } else if let Some(pending) = state.acks.ack(sseq, state.cursor.delivered()) {
             dseq = pending.dseq;
-            state.move_floor(dseq, sseq);
-            state.needs_delivery |= was_full;
+            state.wakeup.signal_if(was_full);
             if sample {
                 if self.settings.is_sampled(self.cx.rng) {
                     let AckSubject { deliveries, dseq, .. } = ack;
@@ -80,7 +84,6 @@ impl Leader<'_, '_> {
                 self.cx.happened(Happening::Acked { sseq, all });
             }
         }
-        state.forget(sseq);
         self.commit(ConsumerCommand::Acked { dseq, sseq, reply: reply.cloned(), at: self.cx.now });
         false
     }
@@ -89,65 +92,62 @@ impl Leader<'_, '_> {
     fn nak(&mut self, ack: AckSubject, argument: &[u8]) {
         let AckSubject { deliveries, sseq, dseq } = ack;
         let (now, state) = (self.cx.now, &mut *self.state);
-        if dseq <= state.floor.dseq || dseq > state.next_dseq || state.pending.get(&sseq).is_none()
-        {
+        let is_current = dseq > state.acks.floor().dseq && dseq <= state.cursor.next().dseq;
+        if !is_current || state.acks.pending().get(&sseq).is_none() {
             return;
         }
         self.cx.advise(ConsumerAdvisory::Nak { dseq, sseq, deliveries });
         let Some(delay) = delay(argument) else {
             self.cx.happened(Happening::Nak { sseq, delay: Span::ZERO });
-            state.queue.push(sseq);
-            state.needs_delivery = true;
+            state.acks.enqueue(sseq);
+            state.wakeup.signal();
             return;
         };
         let span = Span(u64::try_from(delay).unwrap_or(0));
         self.cx.happened(Happening::Nak { sseq, delay: span });
-        state.queue.remove(sseq);
         // Its ack wait is over when the delay is. With backoff, later deliveries wait longer than that.
         let ack_wait = self.settings.config.ack_wait;
         let from = nanos(now).saturating_sub(ack_wait).saturating_add(delay);
-        if let Some(pending) = state.pending.get_mut(&sseq) {
-            pending.at = from;
-        }
-        if state.check_at.is_some() {
-            state.check_at = Some(now + SOON);
-        }
+        state.acks.delay(sseq, from);
+        state.acks.move_timer(Some(now + SOON));
         self.commit(ConsumerCommand::Touched { sseq, from, at: now });
     }
 
     /// Restarts the ack wait of a message, because a client needs more time.
     fn in_progress(&mut self, sseq: u64) {
         let (at, from) = (self.cx.now, nanos(self.cx.now));
-        let Some(pending) = self.state.pending.get_mut(&sseq) else { return };
-        pending.at = from;
+        if !self.state.acks.touch(sseq, from) {
+            return;
+        }
         self.cx.happened(Happening::InProgress { sseq });
         self.commit(ConsumerCommand::Touched { sseq, from, at });
     }
 
     /// Ends the delivery of a message. Returns true if the sender may be answered at once.
-    pub(super) fn terminate(
-        &mut self,
-        ack: AckSubject,
-        reason: &str,
-        reply: Option<&Subject>,
-    ) -> bool {
-        let at_once = self.acked(ack, reply, false);
+    fn terminate(&mut self, ack: AckSubject, reason: &str, reply: Option<&Subject>) -> bool {
+        let at_once = self.acknowledge(ack, reply, false);
         let AckSubject { deliveries, sseq, dseq } = ack;
         self.cx.happened(Happening::Terminated { sseq });
         let reason = reason.into();
         self.cx.advise(ConsumerAdvisory::Terminated { dseq, sseq, deliveries, reason });
         at_once
     }
-}
 
-impl LeaderState {
-    /// Marks everything up to here as acknowledged.
-    fn acked_up_to(&mut self, floor: Pair) {
-        self.floor = floor;
-        while let Some((sseq, _)) = self.pending.first().filter(|(sseq, _)| **sseq <= floor.sseq) {
-            let sseq = *sseq;
-            self.pending.remove(&sseq);
-            self.forget(sseq);
+    /// Terminates a message that is no longer in the stream. Returns false if it was not pending.
+    pub(super) fn terminate_deleted(&mut self, sseq: u64, deliveries: u64) -> bool {
+        let Some(pending) = self.state.acks.pending().get(&sseq) else { return false };
+        self.terminate(AckSubject { deliveries, sseq, dseq: pending.dseq }, DELETED, None);
+        true
+    }
+
+    /// Gives up a message that was delivered `max_deliver` times or, after the limit was lowered, more often.
+    pub(super) fn give_up(&mut self, sseq: u64, deliveries: u64) {
+        if deliveries == self.settings.max_deliver() {
+            self.cx.advise(ConsumerAdvisory::MaxDeliver { sseq, deliveries });
+        }
+        if self.state.acks.give_up(sseq, self.state.cursor.delivered()).is_some() {
+            self.cx.happened(Happening::GaveUp { sseq, deliveries });
+            self.commit(ConsumerCommand::Exceeded { sseq, deliveries, at: self.cx.now });
         }
     }
 }

@@ -5,7 +5,7 @@ use crate::kernel::{Rng, Span, Time};
 use crate::nats::Subject;
 use crate::nats::api::{ConsumerAdvisory, StreamConfig};
 
-use super::{Happening, Output};
+use super::output::{Happening, Output};
 
 /// The time that interest in other clusters may take to become known.
 const YOUNG: Span = Span::secs(2);

@@ -1,0 +1,185 @@
+//! Changes from outside: another configuration, a reset, and changes of the stream.
+
+use std::sync::Arc;
+
+use crate::jetstream::consumer::command::ConsumerCommand;
+use crate::jetstream::consumer::sequence::Pair;
+use crate::jetstream::consumer::settings::same_filters;
+use crate::jetstream::store::StoredMessage;
+use crate::kernel::{Span, Time};
+use crate::nats::Subject;
+use crate::nats::api::{AckPolicy, ApiError, ConsumerConfig, ConsumerInfo, DeliverPolicy};
+use crate::nats::subject::is_subset;
+
+use super::Leader;
+
+/// The time until the next check of the ack waits after their configuration changed.
+const SOON: Span = Span::millis(100);
+
+impl Leader<'_, '_> {
+    pub(crate) fn stored(&mut self, message: &StoredMessage) {
+        if !self.settings.matches(&message.subject) {
+            return;
+        }
+        if self.state.cursor.count_stored(message.seq) {
+            self.state.wakeup.count_stored(self.cx.now);
+        }
+        if message.seq >= self.state.cursor.next().sseq {
+            let has_receiver = self.has_receiver();
+            self.state.wakeup.signal_if(has_receiver);
+            self.deliver();
+        }
+    }
+
+    /// Handles the removal of messages. The real server tells only the consumers whose current filters match:
+    /// a message delivered before an update of the filter stays pending until its ack wait is over.
+    pub(crate) fn removed(&mut self, messages: &[Arc<StoredMessage>]) {
+        for message in messages.iter().filter(|message| self.settings.matches(&message.subject)) {
+            let sseq = message.seq;
+            self.state.cursor.uncount(sseq);
+            let deliveries = self.state.acks.redeliveries(sseq).max(1);
+            if !self.terminate_deleted(sseq, deliveries)
+                && self.state.acks.forget_redeliveries(sseq)
+            {
+                let at = self.cx.now;
+                self.commit(ConsumerCommand::Acked { dseq: 0, sseq, reply: None, at });
+            }
+        }
+        self.deliver();
+    }
+
+    pub(crate) fn purged(&mut self, filter: &str) {
+        let (store, filters) = (self.cx.store, &self.settings.filters);
+        let all = filter.is_empty();
+        let within = |mine: &Subject| is_subset(mine, filter);
+        let touched = |mine: &Subject| within(mine) || is_subset(filter, mine);
+        if all || (!filters.is_empty() && filters.iter().all(within)) {
+            // The first message left of those that match, or the next sequence.
+            let left = if all { None } else { store.next_matching(filter, 0) };
+            let gone = store.last_seq().saturating_add(1);
+            let first = if all { store.first_seq().max(1) } else { left.map_or(gone, |m| m.seq) };
+            self.purged_below(first, false);
+        } else if filters.is_empty() || filters.iter().any(touched) {
+            self.purged_below(store.first_seq().max(1), true);
+        }
+        self.recount();
+    }
+
+    fn purged_below(&mut self, first: u64, wider: bool) {
+        let (store, state) = (self.cx.store, &mut *self.state);
+        let gone = state.acks.purge(first, |sseq| wider && store.get(sseq).is_none());
+        let dseq = if gone.is_empty() { 0 } else { state.acks.floor().dseq };
+        state.cursor.raise_to(Pair { dseq, sseq: first });
+        state.acks.end_purge(state.cursor.delivered());
+        let at = self.cx.now;
+        for Pair { dseq, sseq } in gone {
+            if self.settings.config.ack_policy == AckPolicy::All {
+                // The stream keeps earlier messages that are still pending.
+                self.record.pass(Pair { dseq, sseq }, at);
+            } else {
+                self.commit(ConsumerCommand::Acked { dseq, sseq, reply: None, at });
+            }
+        }
+        self.record_purge();
+    }
+
+    /// Records the effect of a purge. As in the real server, the other replicas do not get the command: the
+    /// next leader finds out by itself which messages are gone.
+    pub(super) fn record_purge(&mut self) {
+        let (delivered, floor) = (self.state.cursor.delivered(), self.state.acks.floor());
+        self.apply(&ConsumerCommand::Purged { delivered, floor });
+    }
+
+    /// Continues with another configuration. Returns the info as it is before deliveries continue.
+    pub(crate) fn reconfigure(
+        &mut self,
+        old: &ConsumerConfig,
+        threshold_changed: bool,
+    ) -> ConsumerInfo {
+        let (now, config) = (self.cx.now, &self.settings.config);
+        let mut restarted = None;
+        if config.deliver_subject != old.deliver_subject {
+            if config.sourcing {
+                restarted = Some(self.restart());
+            } else {
+                let any = self.state.acks.expire_all(now, config.ack_wait);
+                self.state.wakeup.signal_if(any);
+            }
+        }
+        let state = &mut *self.state;
+        state.wakeup.signal_if(config.max_ack_pending != old.max_ack_pending);
+        if config.ack_wait != old.ack_wait {
+            state.acks.move_timer(Some(now + SOON));
+        }
+        if config.rate_limit_bps != old.rate_limit_bps {
+            state.pacer.set_rate(self.settings.rate_limit(self.cx.stream, now));
+        }
+        if threshold_changed {
+            state.activity.set_deadline(self.settings.threshold.map(|threshold| now + threshold));
+        }
+        let until = |config: &ConsumerConfig| config.pause_until.as_ref().map(|m| m.unix_ns());
+        if until(old) != until(config) {
+            state.pause_end = self.settings.pause_end(now);
+            self.cx.advise(self.settings.pause_advisory(now));
+        }
+        if !same_filters(old, config) {
+            self.recount();
+        }
+        let mut info = self.info();
+        // Its group has not applied that yet, but the requester continues from here.
+        if let Some(start) = restarted {
+            (info.delivered, info.ack_floor) = (start.info(None), start.info(None));
+            info.num_ack_pending = 0;
+        }
+        self.deliver();
+        info
+    }
+
+    /// Restarts the consumer of a mirror or source with the first message not confirmed as stored. Its
+    /// configured start does not count: messages before it would stay for ever. Returns the new start.
+    fn restart(&mut self) -> Pair {
+        let start = Pair { dseq: 0, sseq: self.state.acks.floor().sseq };
+        self.state.activity.unbind();
+        let sseq = start.sseq.saturating_add(1);
+        self.reset_parts(sseq);
+        self.commit(ConsumerCommand::Restarted { sseq });
+        start
+    }
+
+    /// Resets the consumer to a sequence, or with 0 to the first that is not acknowledged.
+    pub(crate) fn reset(&mut self, sseq: u64, reply: Option<&Subject>) -> Result<(), ApiError> {
+        let (config, store) = (&self.settings.config, self.cx.store);
+        let wrong = |why: &str| Err(ApiError::invalid_reset(why));
+        let first = || {
+            let at = config.opt_start_time.as_ref().map_or(Time::ZERO, |moment| moment.at());
+            store.first_since(at).map_or(store.last_seq().saturating_add(1), |message| message.seq)
+        };
+        let sseq = match config.deliver_policy {
+            _ if sseq == 0 => self.state.acks.floor().sseq.saturating_add(1),
+            DeliverPolicy::All => sseq,
+            DeliverPolicy::ByStartSequence if sseq < config.opt_start_seq => {
+                return wrong("below start seq");
+            }
+            DeliverPolicy::ByStartTime if sseq < first() => return wrong("below start time"),
+            DeliverPolicy::ByStartSequence | DeliverPolicy::ByStartTime => sseq,
+            _ => return wrong("not allowed"),
+        };
+        self.commit(ConsumerCommand::Reset { sseq, reply: reply.cloned() });
+        self.deliver();
+        Ok(())
+    }
+
+    /// Begins again at a sequence. Waiting pull requests stay.
+    pub(super) fn reset_parts(&mut self, sseq: u64) {
+        let state = &mut *self.state;
+        state.cursor.reset(sseq);
+        state.acks.reset(sseq);
+        state.replication.reset();
+        state.pacer.reset();
+        if let Some(flow) = &mut state.flow {
+            flow.reset();
+        }
+        state.wakeup.signal();
+        self.recount();
+    }
+}

@@ -1,0 +1,270 @@
+//! The delivery loop: picks the next message, finds its receiver, waits for its time, and sends it.
+//!
+//! It runs whenever there may be something to deliver, delivers one message per iteration, and stops when it
+//! must wait for something.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use crate::jetstream::consumer::ack_subject::AckSubject;
+use crate::jetstream::consumer::command::ConsumerCommand;
+use crate::jetstream::consumer::cursor::Lookup;
+use crate::jetstream::consumer::flow_control::FlowControl;
+use crate::jetstream::consumer::nanos::{after, nanos};
+use crate::jetstream::consumer::output::{Happening, Output};
+use crate::jetstream::consumer::sequence::Pair;
+use crate::jetstream::consumer::status::unserved;
+use crate::jetstream::consumer::waiting_pulls::Receiver;
+use crate::jetstream::store::StoredMessage;
+use crate::kernel::Time;
+use crate::nats::api::{AckPolicy, PriorityPolicy};
+use crate::nats::{Headers, Message, Subject};
+
+use super::Leader;
+
+/// A message with everything that is needed to send it.
+#[derive(Debug, Clone)]
+pub(super) struct Delivery {
+    receiver: Receiver,
+    message: Message,
+    sseq: u64,
+    stored: Time,
+    deliveries: u64,
+}
+
+/// The result of looking for the next message.
+enum Next {
+    /// A message, and the number of its deliveries, this one included.
+    Message(Arc<StoredMessage>, u64),
+    EndOfStream,
+    TooManyPending,
+}
+
+impl Leader<'_, '_> {
+    /// Asks for deliveries to a new request or subscription, after all other events of this time.
+    pub(super) fn deliver_later(&mut self, to: &Subject) {
+        self.state.wakeup.signal();
+        if self.cx.more {
+            self.state.wakeup.postpone(self.cx.now);
+            self.cx.happened(Happening::Postponed { to: to.clone() });
+        }
+    }
+
+    /// Runs the delivery loop, if there may be something to deliver.
+    pub(crate) fn deliver(&mut self) {
+        while self.state.wakeup.take(self.cx.now) {
+            self.deliver_all();
+        }
+    }
+
+    /// Delivers messages until there are no more, or it must wait for something.
+    fn deliver_all(&mut self) {
+        let is_stalled = loop {
+            let ready = match self.state.pacer.deadline() {
+                Some(due) if due > self.cx.now => return,
+                Some(_) => self.state.pacer.release(self.cx.now),
+                None if !self.may_deliver() => break false,
+                None => match self.next_message() {
+                    Next::Message(message, deliveries) => {
+                        let Some(delivery) = self.address(&message, deliveries) else {
+                            break false;
+                        };
+                        let size = size(&delivery.message);
+                        self.state.pacer.admit(delivery, size, message.at, self.cx.now)
+                    }
+                    Next::EndOfStream => break false,
+                    Next::TooManyPending => break true,
+                },
+            };
+            if let Some(delivery) = ready {
+                self.send(delivery);
+            }
+        };
+        let state = &mut *self.state;
+        state.pacer.end_replay(state.cursor.next().sseq);
+        if !std::mem::replace(&mut state.is_stalled, is_stalled) && is_stalled {
+            self.cx.happened(Happening::Stalled { pending: state.acks.pending().len() as u64 });
+        }
+        self.check_pulls(!is_stalled);
+    }
+
+    /// Returns whether a push consumer has a subscriber, or a pull request waits.
+    pub(super) fn has_receiver(&self) -> bool {
+        self.state.activity.is_bound() || !self.state.pulls.is_empty()
+    }
+
+    /// Returns whether there is a receiver, and neither a pause nor flow control prevents deliveries.
+    fn may_deliver(&self) -> bool {
+        self.has_receiver()
+            && !self.settings.is_paused(self.cx.now)
+            && !self.state.flow.as_ref().is_some_and(FlowControl::is_closed)
+    }
+
+    /// Returns the next message: first those to be redelivered, then new ones.
+    fn next_message(&mut self) -> Next {
+        if let Some((message, deliveries)) = self.next_redelivery() {
+            return Next::Message(message, deliveries);
+        }
+        if self.is_full() {
+            return Next::TooManyPending;
+        }
+        let store = self.cx.store;
+        while let Some(sseq) = self.state.cursor.next_listed() {
+            if let Some(message) = store.read(sseq) {
+                return Next::Message(Arc::clone(message), 1);
+            }
+            self.pass(sseq);
+        }
+        match self.state.cursor.seek(store, &self.settings.filters) {
+            Lookup::Found(message) => Next::Message(Arc::clone(message), 1),
+            Lookup::End { skipped } => {
+                if skipped {
+                    self.propose_skip();
+                }
+                Next::EndOfStream
+            }
+        }
+    }
+
+    /// Returns the next message to be redelivered. Messages that reached `max_deliver` are given up, deleted
+    /// ones are terminated. If this server's copy of the stream is behind the consumer, a message that it
+    /// does not have yet waits for another ack wait, and so does one that cannot be read from disk.
+    fn next_redelivery(&mut self) -> Option<(Arc<StoredMessage>, u64)> {
+        let (store, most) = (self.cx.store, self.settings.max_deliver());
+        loop {
+            let (sseq, times) = self.state.acks.next_redelivery()?;
+            if most > 0 && times >= most {
+                self.give_up(sseq, times);
+                continue;
+            }
+            if let Some(message) = store.read(sseq) {
+                return Some((Arc::clone(message), times.saturating_add(1)));
+            }
+            self.state.acks.undo_redelivery(sseq);
+            if sseq <= store.last_seq() && !store.is_damaged(sseq) {
+                self.terminate_deleted(sseq, times);
+            }
+        }
+    }
+
+    /// Moves the cursor past a message.
+    fn pass(&mut self, sseq: u64) {
+        if self.state.cursor.pass(sseq) {
+            self.propose_skip();
+        }
+    }
+
+    /// Lets the other replicas know that the leader passed messages without delivering them.
+    fn propose_skip(&mut self) {
+        let sseq = self.state.cursor.next().sseq;
+        self.state.replication.propose(self.cx.out, || ConsumerCommand::Skipped { sseq });
+    }
+
+    /// Finds a receiver for a message. If there is none now, a new message stays next, and a redelivered one
+    /// goes to the end of the queue.
+    fn address(&mut self, stored: &StoredMessage, deliveries: u64) -> Option<Delivery> {
+        let (sseq, settings) = (stored.seq, self.settings);
+        let is_new = deliveries == 1;
+        let left = self.state.cursor.remaining().saturating_sub(i64::from(is_new));
+        // Messages stored right after the request do not count yet: watchers of a bucket take 0 for the end
+        // of its initial values. In the real server, the two race; of 40 watches of async-nats that were
+        // followed by a put at once, 39 got these numbers.
+        let pending = u64::try_from(left.saturating_sub(self.state.wakeup.stored_since()));
+        let ack = AckSubject { deliveries, sseq, dseq: self.state.cursor.next().dseq };
+        let ack = ack.format(&settings.ack_prefix, stored.at, pending.unwrap_or(0));
+        let mut message = as_sent(stored, ack, settings.config.headers_only);
+        let receiver = if settings.config.is_push() {
+            Some(Receiver { to: settings.deliver_to.clone(), completed: None })
+        } else {
+            self.choose_pull(size(&message), left.saturating_add(1))
+        };
+        let Some(receiver) = receiver else {
+            if !is_new {
+                self.state.acks.undo_redelivery(sseq);
+                self.state.acks.enqueue(sseq);
+            }
+            return None;
+        };
+        if settings.config.priority_policy == PriorityPolicy::PinnedClient {
+            message = message.with_header("Nats-Pin-Id", self.state.priority.pinned_id());
+        }
+        if is_new {
+            self.state.cursor.count_delivered();
+            self.pass(sseq);
+        }
+        Some(Delivery { receiver, message, sseq, stored: stored.at, deliveries })
+    }
+
+    fn send(&mut self, delivery: Delivery) {
+        let Delivery { receiver: Receiver { to, completed }, message, sseq, stored, deliveries } =
+            delivery;
+        let (now, config, state) = (self.cx.now, &self.settings.config, &mut *self.state);
+        let dseq = state.cursor.take_dseq();
+        let needs_ack = config.ack_policy != AckPolicy::None;
+        let bytes = to.len() as u64 + size(&message) - message.subject.len() as u64;
+        if state.wakeup.is_resuming() {
+            self.cx.happened(Happening::Resumed { to: to.clone() });
+        }
+        let output = Output::Deliver { to: to.clone(), message, sseq, dseq, deliveries };
+        if state.replication.is_on() && needs_ack && !config.flow_control {
+            state.replication.hold(dseq, &to, output);
+        } else {
+            self.cx.out.push(output);
+        }
+        if needs_ack {
+            state.acks.track(self.settings, now, Pair { dseq, sseq });
+        } else {
+            state.acks.pass(Pair { dseq, sseq });
+        }
+        let stored = nanos(stored);
+        self.commit(ConsumerCommand::Delivered { dseq, sseq, deliveries, stored, at: now });
+        self.count_flow(bytes);
+        self.state.activity.touch(now);
+        if let Some((batch, bytes)) = completed {
+            // In a replicated consumer, this overtakes the messages that wait to be committed.
+            self.cx.out.push(unserved(&to, 409, "Batch Completed", batch, bytes));
+        }
+        if config.idle_heartbeat > 0 {
+            self.state.heartbeat_at = Some(after(now, config.idle_heartbeat));
+        }
+    }
+
+    /// Takes back a delivery that had no receiver.
+    pub(crate) fn not_delivered(&mut self, to: &Subject, sseq: u64) {
+        self.state.acks.undo_redelivery(sseq);
+        if self.settings.config.is_push() {
+            return self.state.activity.unbind();
+        }
+        self.check_pulls(false);
+        let state = &mut *self.state;
+        state.pulls.undo_delivery(self.cx, &state.replication, to);
+        if state.acks.pending().get(&sseq).is_some() && !state.acks.queue().contains(sseq) {
+            state.acks.enqueue(sseq);
+            state.wakeup.signal_if(!state.pulls.is_empty());
+        }
+        self.deliver();
+    }
+}
+
+/// Returns a message as clients get it.
+fn as_sent(stored: &StoredMessage, ack: Subject, headers_only: bool) -> Message {
+    let mut message = Message {
+        subject: stored.subject.clone(),
+        reply: Some(ack),
+        headers: stored.headers.clone(),
+        payload: stored.payload.clone(),
+    };
+    if headers_only {
+        message.payload = Bytes::new();
+        message = message.with_header("Nats-Msg-Size", &stored.payload.len().to_string());
+    }
+    message
+}
+
+/// Returns the size of a message where bytes are limited.
+fn size(message: &Message) -> u64 {
+    let reply = message.reply.as_ref().map_or(0, |reply| reply.len());
+    let headers = message.headers.as_ref().map_or(0, Headers::len);
+    (message.subject.len() + reply + headers + message.payload.len()) as u64
+}

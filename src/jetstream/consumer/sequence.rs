@@ -1,0 +1,56 @@
+//! Positions of a consumer, and the rule that moves its ack floor; the record and the leader share them.
+
+use crate::jetstream::cow::CowMap;
+use crate::kernel::Time;
+use crate::nats::api::{SequenceInfo, Stamp};
+
+/// A position: the number of a delivery, and a sequence of the stream.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Pair {
+    /// The number of the delivery.
+    pub dseq: u64,
+    /// The sequence in the stream.
+    pub sseq: u64,
+}
+
+impl Pair {
+    /// Returns it as in a consumer's info, with the time at which it last moved.
+    pub(super) fn info(self, last_active: Option<Time>) -> SequenceInfo {
+        let last_active = last_active.map(Stamp::from);
+        SequenceInfo { consumer_seq: self.dseq, stream_seq: self.sseq, last_active }
+    }
+}
+
+/// A message pending acknowledgement.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Pending {
+    /// The number of its first delivery.
+    pub(super) dseq: u64,
+    /// The start of its ack wait, in nanoseconds of virtual time. A negative acknowledgement with a delay may
+    /// put it before the beginning of the simulation.
+    pub(super) at: i64,
+}
+
+/// Returns the ack floor after a message first delivered at `done` is acknowledged or given up.
+///
+/// It is the last delivery when nothing is pending any more; it moves on from `done` if that is the next
+/// after the floor, up to the first message that is still pending; otherwise it stays.
+pub(super) fn floor_after(
+    floor: Pair,
+    done: Pair,
+    delivered: Pair,
+    pending: &CowMap<u64, Pending>,
+) -> Pair {
+    if pending.is_empty() {
+        return delivered;
+    }
+    if done.dseq != floor.dseq.wrapping_add(1) {
+        return floor;
+    }
+    match pending.iter_from(&done.sseq.saturating_add(1)).next() {
+        Some((sseq, next)) if next.dseq > 0 => {
+            Pair { dseq: next.dseq - 1, sseq: sseq.saturating_sub(1) }
+        }
+        _ => done,
+    }
+}

@@ -1,0 +1,89 @@
+//! When the delivery loop runs: whenever there may be something to deliver, but for a new request or
+//! subscription only after all other events of that time.
+//!
+//! The real server's consumers start to deliver when it has processed everything that it has read: of two
+//! pull requests that arrive together, the more urgent one is served first, and two members of a queue group
+//! share from the first message on.
+
+use crate::kernel::Time;
+
+/// The signal for the delivery loop.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Wakeup {
+    /// True if there may be something to deliver.
+    is_set: bool,
+    /// The time at which deliveries wait until all other events of that time are handled.
+    postponed: Option<Time>,
+    /// The number of messages stored at that time, after the request for them.
+    stored_since: i64,
+    /// True while the loop makes the postponed deliveries.
+    is_resuming: bool,
+}
+
+impl Wakeup {
+    /// Signals that there may be something to deliver.
+    pub(super) fn signal(&mut self) {
+        self.is_set = true;
+    }
+
+    pub(super) fn signal_if(&mut self, condition: bool) {
+        self.is_set |= condition;
+    }
+
+    /// Returns whether the loop is to run now, and clears the signal if so.
+    pub(super) fn take(&mut self, now: Time) -> bool {
+        self.postponed != Some(now) && std::mem::take(&mut self.is_set)
+    }
+
+    /// Keeps the loop from running until the next tick, which is due now.
+    pub(super) fn postpone(&mut self, now: Time) {
+        self.postponed = Some(now);
+    }
+
+    /// Returns the time of postponed deliveries.
+    pub(super) fn deadline(&self) -> Option<Time> {
+        self.postponed
+    }
+
+    /// Counts a stored message, if deliveries are postponed.
+    pub(super) fn count_stored(&mut self, now: Time) {
+        self.stored_since += i64::from(self.postponed == Some(now));
+    }
+
+    /// Returns the number of messages that were stored while deliveries were postponed.
+    pub(super) fn stored_since(&self) -> i64 {
+        self.stored_since
+    }
+
+    /// Lets the loop make the postponed deliveries, if there are any.
+    pub(super) fn begin_tick(&mut self) {
+        self.is_resuming = self.postponed.take().is_some();
+    }
+
+    pub(super) fn is_resuming(&self) -> bool {
+        self.is_resuming
+    }
+
+    pub(super) fn end_tick(&mut self) {
+        (self.is_resuming, self.stored_since) = (false, 0);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_postponed_signal_is_kept_for_the_tick() {
+        let (mut wakeup, now) = (Wakeup::default(), Time(5));
+        wakeup.signal();
+        wakeup.postpone(now);
+        wakeup.count_stored(now);
+        assert_eq!((wakeup.take(now), wakeup.deadline()), (false, Some(now)));
+        wakeup.begin_tick();
+        assert_eq!([wakeup.take(now), wakeup.take(now)], [true, false]);
+        assert_eq!((wakeup.is_resuming(), wakeup.stored_since()), (true, 1));
+        wakeup.end_tick();
+        assert_eq!((wakeup.is_resuming(), wakeup.stored_since()), (false, 0));
+    }
+}
