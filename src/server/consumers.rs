@@ -11,29 +11,51 @@ use crate::nats::api::ConsumerReset;
 use crate::nats::api::response::Response;
 
 use super::group::GroupEntry;
-use super::hosted::{ConsumerId, Effect, Effects, Gone, LocalConsumer, ReplicaStep};
+use super::hosted::{ConsumerId, Effect, Gone, LocalConsumer};
 use super::meta::MetaCommand;
 use super::router::Origin;
 use super::{ConsumerNote, Context, Delivery, HostedConsumer, Server};
 
 impl Server {
+    /// Calls a consumer that has a replica here, and executes its outputs.
+    pub(super) fn call_consumer(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: &ConsumerId,
+        call: impl FnOnce(&mut Consumer, &mut Cx<'_>),
+    ) {
+        let Some(mut local) = self.streams.consumer(id) else { return };
+        let ((), out) = local.call(cx, &self.cluster, call);
+        if out.is_empty() {
+            local.hosted.arm(cx);
+        } else {
+            self.carry_out_consumer(cx, id, out);
+        }
+    }
+
+    /// Handles the timer for a consumer's deadlines.
+    pub(super) fn tick_consumer(&mut self, cx: &mut Context<'_>, id: &ConsumerId) {
+        let Some(mut local) = self.streams.consumer(id) else { return };
+        let Some((cause, out)) = local.tick(cx, &self.cluster) else { return };
+        let before = cx.because(cause);
+        self.carry_out_consumer(cx, id, out);
+        cx.because(before);
+        if let Some(local) = self.streams.consumer(id) {
+            local.hosted.end_tick();
+        }
+    }
+
     /// Calls every consumer of a stream that is led here, and executes their outputs.
     pub(super) fn with_consumers_led(
         &mut self,
         cx: &mut Context<'_>,
         stream: &Arc<str>,
-        act: &mut dyn FnMut(&mut Consumer, &mut Cx<'_>),
+        mut call: impl FnMut(&mut Consumer, &mut Cx<'_>),
     ) {
         let Some(hosted) = self.streams.get(stream) else { return };
         let led: Vec<ConsumerId> = hosted.led_consumers().map(HostedConsumer::id).collect();
         for id in led {
-            let Some(mut consumer) = self.streams.consumer(&id) else { continue };
-            let ((), out) = consumer.call(cx, &self.cluster, &mut *act);
-            if out.is_empty() {
-                consumer.hosted.arm(cx);
-            } else {
-                self.carry_out_consumer(cx, &id, out);
-            }
+            self.call_consumer(cx, &id, &mut call);
         }
     }
 
@@ -92,19 +114,16 @@ impl Server {
                     self.publish(cx, &Message::new(reply, answer));
                 }
                 Output::Released { first, last } => {
-                    let Some(stream) = self.streams.led(&id.0) else { continue };
-                    let mut effects = Effects::new();
-                    stream.released(cx, &self.cluster, &id.1, (first, last), &mut effects);
-                    self.run(cx, effects);
+                    self.with_led_stream(cx, &id.0, |led, cx, cluster, effects| {
+                        led.released(cx, cluster, &id.1, (first, last), effects);
+                    });
                 }
                 Output::Advise(_) if hosted.is_hidden() => {}
                 Output::Advise(advisory) => {
                     self.run(cx, vec![Effect::AdviseConsumer(id.clone(), advisory)]);
                 }
                 Output::Inactive if hosted.is_hidden() => {
-                    let asset = (Arc::clone(&id.0), Some(Arc::clone(&id.1)));
-                    let remove = ReplicaStep::Remove(Gone::Deleted);
-                    self.run(cx, vec![Effect::Replica(asset, remove)]);
+                    self.remove_consumer(cx, id, Gone::Deleted)
                 }
                 Output::Inactive => {
                     let (stream, consumer) = id.clone();

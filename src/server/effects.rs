@@ -1,15 +1,89 @@
-//! The server executes what its parts leave to it, in order.
+//! The server calls its parts, and executes what they leave to it, in order.
 
 use std::sync::Arc;
 
-use crate::jetstream::consumer::{Consumer, Cx};
 use crate::jetstream::stream::StreamCommand;
 
+use super::answer::Answer;
+use super::cluster::Cluster;
+use super::front::Front;
 use super::group::GroupEntry;
-use super::hosted::{Effect, Effects, ServerParts, Streams};
-use super::{Context, HostedStream, Server};
+use super::hosted::{ConsumerId, Effect, Effects, Gone, LedStream, LocalConsumer, ServerParts};
+use super::meta::Requester;
+use super::{Context, HostedStream, Note, Server};
 
 impl Server {
+    /// Calls a stream that has a replica here, and executes its effects.
+    pub(super) fn with_stream(
+        &mut self,
+        cx: &mut Context<'_>,
+        name: &str,
+        call: impl FnOnce(&mut HostedStream, &mut Context<'_>, &Cluster, &mut Effects),
+    ) {
+        let Some(part) = self.streams.get_mut(name) else { return };
+        let mut effects = Effects::new();
+        call(part, cx, &self.cluster, &mut effects);
+        self.run(cx, effects);
+    }
+
+    /// Calls a stream that is led here, and executes its effects.
+    pub(super) fn with_led_stream(
+        &mut self,
+        cx: &mut Context<'_>,
+        name: &str,
+        call: impl FnOnce(&mut LedStream<'_>, &mut Context<'_>, &Cluster, &mut Effects),
+    ) {
+        let Some(mut part) = self.streams.led(name) else { return };
+        let mut effects = Effects::new();
+        call(&mut part, cx, &self.cluster, &mut effects);
+        self.run(cx, effects);
+    }
+
+    /// Calls a consumer that has a replica here, and executes its effects.
+    pub(super) fn with_consumer(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: &ConsumerId,
+        call: impl FnOnce(&mut LocalConsumer<'_>, &mut Context<'_>, &Cluster, &mut Effects),
+    ) {
+        let Some(mut part) = self.streams.consumer(id) else { return };
+        let mut effects = Effects::new();
+        call(&mut part, cx, &self.cluster, &mut effects);
+        self.run(cx, effects);
+    }
+
+    /// Calls the front end of the API, and executes its effects.
+    pub(super) fn with_front<R>(
+        &mut self,
+        cx: &mut Context<'_>,
+        call: impl FnOnce(&mut Front, &mut ServerParts<'_>) -> R,
+    ) -> R {
+        let Self { cluster, streams, front, .. } = self;
+        let mut effects = Effects::new();
+        let result = call(front, &mut ServerParts { cx, cluster, streams, effects: &mut effects });
+        self.run(cx, effects);
+        result
+    }
+
+    /// Answers an API request.
+    pub(super) fn respond(&mut self, cx: &mut Context<'_>, requester: &Requester, answer: Answer) {
+        self.with_front(cx, |front, server| front.respond(server, requester, answer));
+    }
+
+    /// Records an event in the trace, if there is one, as the cause of only what `then` does.
+    pub(super) fn caused_by(
+        &mut self,
+        cx: &mut Context<'_>,
+        note: Option<Note>,
+        then: impl FnOnce(&mut Self, &mut Context<'_>),
+    ) {
+        let Some(note) = note else { return then(self, cx) };
+        let event = cx.note(note);
+        let before = cx.because(event);
+        then(self, cx);
+        cx.because(before);
+    }
+
     /// Executes effects in order. The effects of an effect come before the next one.
     pub(super) fn run(&mut self, cx: &mut Context<'_>, mut effects: Effects) {
         // The next one is last, so that the list has room for its effects.
@@ -25,7 +99,7 @@ impl Server {
 
     /// Executes an effect, and adds its own effects to `more`.
     fn perform(&mut self, cx: &mut Context<'_>, effect: Effect, more: &mut Effects) {
-        let Self { cluster, streams, front, .. } = self;
+        let cluster = &self.cluster;
         match effect {
             Effect::Note(note) => {
                 let note = cx.note(note);
@@ -35,8 +109,7 @@ impl Server {
                 cx.note(note);
             }
             Effect::Within(note, effects) => {
-                let note = cx.note(note);
-                more.push(Effect::Under(note, effects));
+                self.caused_by(cx, Some(note), |server, cx| server.run(cx, effects))
             }
             Effect::Under(event, effects) => {
                 let before = cx.because(event);
@@ -55,45 +128,39 @@ impl Server {
             }
             Effect::Audit(answered) => cluster.audit(cx, &answered, more),
             Effect::Interest(changes) => self.change_interest(cx, changes),
-            Effect::Respond(requester, answer) => {
-                let server = &mut ServerParts { cx, cluster, streams, effects: more };
-                front.respond(server, &requester, answer);
-            }
-            Effect::Created(requester, info) => {
-                let server = &mut ServerParts { cx, cluster, streams, effects: more };
-                front.created(server, &requester, *info);
-            }
+            Effect::Respond(requester, answer) => self.respond(cx, &requester, answer),
             Effect::Propose(command) => self.propose_meta(cx, command),
             Effect::Forward(command) => self.forward_meta(cx, command),
             Effect::Group(group, call) => self.with_group(cx, &group, call),
             Effect::Command(stream, command) => self.command(cx, &stream, command),
             Effect::Consumers(stream, event) => {
-                let tell = &mut |consumer: &mut Consumer, cx: &mut Cx<'_>| event.tell(consumer, cx);
-                self.with_consumers_led(cx, &stream, tell);
+                self.with_consumers_led(cx, &stream, |consumer, cx| event.tell(consumer, cx));
             }
             Effect::Outputs(consumer, out) => self.carry_out_consumer(cx, &consumer, out),
             Effect::Transfer(key) => {
-                let server = &mut ServerParts { cx, cluster, streams, effects: more };
-                front.transfers.resume(server, &key);
+                self.with_front(cx, |front, server| front.transfers.resume(server, &key))
             }
-            Effect::SettleAll(before) => Streams::settle_everything(cluster, &before, more),
-            Effect::Replica(asset, step) => streams.step(asset, step, cx, cluster, more),
-            Effect::Stream(name, step) => {
-                if let Some(stream) = streams.get_mut(&name) {
-                    stream.step(step, cx, cluster, more);
+            Effect::HostConsumer(hosted) => self.host_consumer(cx, *hosted),
+            Effect::RemoveConsumer(id) => self.remove_consumer(cx, &id, Gone::Deleted),
+            Effect::ChangeStream(name, command, requester) => {
+                if let Some(mut led) = self.streams.led(&name) {
+                    more.push(led.change(command, requester));
                 }
             }
-            Effect::Leader(name, step) => {
-                if let Some(mut led) = streams.led(&name) {
-                    led.step(step, cx, cluster, more);
+            Effect::ConsumerInfo(id, requester) => {
+                if let Some(mut local) = self.streams.consumer(&id) {
+                    local.answer_info(cx, cluster, false, requester, more);
                 }
             }
-            Effect::Consumer(id, step) => {
-                if let Some(mut consumer) = streams.consumer(&id) {
-                    consumer.step(step, cx, cluster, more);
+            Effect::Unpin(id, group, requester) => {
+                if let Some(mut local) = self.streams.consumer(&id) {
+                    local.unpin(cx, cluster, &group, requester, more);
                 }
             }
-            Effect::ArmMoves => streams.arm_moves(cx, cluster),
+            Effect::ArmExpiry(name) => self.arm_expiry(cx, &name),
+            Effect::OfferDirect(name) => self.offer_direct(cx, &name),
+            Effect::TickSourcing(name, id) => self.tick_sourcing(cx, &name, &id),
+            Effect::ArmSourcings(name) => self.arm_sourcings(cx, &name),
         }
     }
 
@@ -132,12 +199,10 @@ impl Server {
         if let Some(trace) = trace.filter(|_| self.streams.led(name).is_some()) {
             self.tell_trace(cx, &trace);
         }
-        if let Some(stream) = self.streams.get_mut(name) {
-            let is_copy = matches!(command, StreamCommand::Copy { .. });
-            let mut effects = Effects::new();
-            stream.applied(cx, &self.cluster, index, is_copy, &mut effects);
-            self.run(cx, effects);
-        }
+        let is_copy = matches!(command, StreamCommand::Copy { .. });
+        self.with_stream(cx, name, |stream, cx, cluster, effects| {
+            stream.applied(cx, cluster, index, is_copy, effects);
+        });
         cx.because(before);
     }
 }

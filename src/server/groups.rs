@@ -8,7 +8,8 @@ use crate::kernel::ProcId;
 
 use super::disk::{Outgoing, Write};
 use super::group::{GroupCall, GroupEntry, GroupRaft, GroupState, META, Member, Outputs};
-use super::hosted::{Effect, Effects, GroupEvent};
+use super::hosted::Effects;
+use super::leadership::GroupEvent;
 use super::meta::{MetaCommand, MetaState};
 use super::{Context, Note, RaftFrame, RouteOp, Server};
 
@@ -35,9 +36,7 @@ impl Server {
                 self.cluster.meta = Some(member);
             }
         }
-        let mut effects = Effects::new();
-        self.streams.start(&mut effects);
-        self.run(cx, effects);
+        self.restart_replicas(cx);
     }
 
     pub(super) fn group_timer(&mut self, cx: &mut Context<'_>, group: &Arc<str>) {
@@ -61,7 +60,7 @@ impl Server {
         // A server that lost its disk applies the list of streams once it has learned it again.
         if self.relearns && self.cluster.meta_raft().is_some_and(GroupRaft::is_up_to_date) {
             self.relearns = false;
-            self.run(cx, vec![Effect::SettleAll(MetaState::default())]);
+            self.reconcile_all(cx, &MetaState::default());
         }
     }
 
@@ -103,19 +102,6 @@ impl Server {
                 self.cluster.router.routes.send(cx, ProcId(leader), proposal);
             }
             None => self.propose_meta(cx, command),
-        }
-    }
-
-    /// Applies a change to the list of streams and consumers, on every server of the cluster.
-    fn apply_meta(&mut self, cx: &mut Context<'_>, command: &MetaCommand) {
-        let confirms = self.cluster.confirms(command, cx.now());
-        let done = self.cluster.assignments.apply(command);
-        // Past changes only update the list while this server learns it again.
-        if !self.relearns {
-            let done = (done, confirms);
-            let mut effects = Effects::new();
-            self.streams.meta_changed(cx, &self.cluster, command, done, &mut effects);
-            self.run(cx, effects);
         }
     }
 
@@ -196,12 +182,7 @@ impl Server {
                 }
                 continue;
             };
-            let mut effects = Effects::new();
-            self.streams.group_event(cx, &self.cluster, group, event, &mut effects);
-            if let Some(note) = note {
-                effects = vec![Effect::Within(note, effects)];
-            }
-            self.run(cx, effects);
+            self.caused_by(cx, note, |server, cx| server.group_event(cx, group, event));
         }
         let waits = match outgoing.entry {
             Some((_, alone)) => slow || alone,
@@ -236,11 +217,7 @@ impl Server {
             }
             GroupEntry::Consumer(command) => {
                 if let Some((stream, Some(consumer))) = owner() {
-                    let id = (stream, consumer);
-                    let Some(mut consumer) = self.streams.consumer(&id) else { return };
-                    let ((), out) =
-                        consumer.call(cx, &self.cluster, |one, cx| one.apply(cx, command));
-                    self.carry_out_consumer(cx, &id, out);
+                    self.call_consumer(cx, &(stream, consumer), |one, cx| one.apply(cx, command));
                 }
             }
         }
@@ -251,12 +228,16 @@ impl Server {
         if let GroupState::Meta(state) = state {
             let before = std::mem::replace(&mut self.cluster.assignments, state);
             if !self.relearns {
-                self.run(cx, vec![Effect::SettleAll(before)]);
+                self.reconcile_all(cx, &before);
             }
         } else if let Some(owner) = self.streams.owner_of(group) {
             let mut effects = Effects::new();
-            self.streams.install(cx, &self.cluster, owner, state, &mut effects);
+            self.streams.install(cx, &self.cluster, owner.clone(), state, &mut effects);
             self.run(cx, effects);
+            if let (stream, Some(_)) = owner {
+                // Messages acknowledged while the consumer had no replica here are still stored.
+                self.sweep(cx, &stream);
+            }
         }
     }
 

@@ -10,7 +10,7 @@ use crate::nats::{Message, Subject};
 
 use super::disk::Write;
 use super::frame::{Account, LeafOp, RouteOp};
-use super::hosted::{Effects, ServerParts};
+use super::hosted::Effects;
 use super::router::{Address, Change, Origin, Target, Trace, Traced};
 use super::{Context, Note, Server, Timer};
 
@@ -98,13 +98,12 @@ impl Server {
     pub(super) fn change_interest(&mut self, cx: &mut Context<'_>, changes: Vec<Change>) {
         for change in changes {
             let Some((subject, grows)) = self.cluster.router.apply(cx, change) else { continue };
-            let mut sent = Effects::new();
-            let Self { cluster, streams, front, .. } = self;
-            let server = &mut ServerParts { cx, cluster, streams, effects: &mut sent };
-            front.transfers.interest_changed(server);
-            self.run(cx, sent);
+            self.with_front(cx, |front, server| front.transfers.interest_changed(server));
             let mut effects = Effects::new();
             self.streams.interest_changed(cx, &subject, grows, &mut effects);
+            for id in self.streams.delivering_to(&subject) {
+                self.notify_interest(cx, &id);
+            }
             self.run(cx, effects);
         }
     }
@@ -122,37 +121,24 @@ impl Server {
         subject: &Subject,
         by: Option<ConnId>,
     ) {
-        let Self { cluster, streams, front, .. } = self;
-        let mut effects = Effects::new();
-        let server = &mut ServerParts { cx, cluster, streams, effects: &mut effects };
-        let request = front.receive(server, message, subject, by);
-        front.handle(server, cluster.config.me, &request);
-        self.run(cx, effects);
+        let request = self.with_front(cx, |front, server| {
+            let request = front.receive(server, message, subject, by);
+            front.handle(server, server.cluster.config.me, &request);
+            request
+        });
         self.front.await_leader(cx, &self.cluster, request.reply);
     }
 
     /// Handles a message in the system account from another server.
     fn system_message(&mut self, cx: &mut Context<'_>, from: ProcId, message: &Message) {
-        let Self { cluster, streams, front, .. } = self;
+        let Self { cluster, streams, .. } = self;
         if message.subject.starts_with("$SYS.SERVER.") {
             cluster.router.routes.goodbye(cx.now(), from);
             let groups = streams.members().map(|(_, member)| member);
             let members = cluster.meta.iter_mut().chain(groups);
             return members.for_each(|member| member.raft.say_left(from.0));
         }
-        let mut effects = Effects::new();
-        let server = &mut ServerParts { cx, cluster, streams, effects: &mut effects };
-        front.system_message(server, from, message);
-        self.run(cx, effects);
-    }
-
-    /// Handles a message for a transfer.
-    fn transfer_message(&mut self, cx: &mut Context<'_>, key: &Subject, message: &Message) {
-        let Self { cluster, streams, front, .. } = self;
-        let mut effects = Effects::new();
-        let server = &mut ServerParts { cx, cluster, streams, effects: &mut effects };
-        front.transfer_message(server, key, message);
-        self.run(cx, effects);
+        self.with_front(cx, |front, server| front.system_message(server, from, message));
     }
 
     /// Routes a message in the clients' account to the subscribers of `to`, which see the message's own
@@ -304,22 +290,19 @@ impl Server {
                 self.written(cx, write);
             }
             Target::Stream(_) | Target::Sourcing(..) => self.store(cx, target, message),
-            Target::Direct(name) => {
-                let Some(stream) = self.streams.get(name) else { return true };
-                let mut effects = Effects::new();
-                stream.direct_get(message, self.cluster.domain(), &mut effects);
-                self.run(cx, effects);
-            }
+            Target::Direct(name) => self.with_stream(cx, name, |stream, _, cluster, effects| {
+                stream.direct_get(message, cluster.domain(), effects);
+            }),
             Target::Consumer(stream, consumer) => {
-                let id = (Arc::clone(stream), Arc::clone(consumer));
-                let Some(mut consumer) = self.streams.consumer(&id) else { return true };
-                let before = cx.cause();
-                let mut effects = Effects::new();
-                consumer.message(cx, &self.cluster, message, &mut effects);
-                self.run(cx, effects);
+                let (id, before) = ((Arc::clone(stream), Arc::clone(consumer)), cx.cause());
+                self.with_consumer(cx, &id, |local, cx, cluster, effects| {
+                    local.message(cx, cluster, message, effects)
+                });
                 cx.because(before);
             }
-            Target::Transfer(key) => self.transfer_message(cx, key, message),
+            Target::Transfer(key) => {
+                self.with_front(cx, |front, server| front.transfer_message(server, key, message))
+            }
             Target::Route(_) | Target::RouteLeaf(..) | Target::Leaf(_) => return false,
         }
         true
@@ -330,10 +313,9 @@ impl Server {
         match target {
             Target::Stream(stream) => self.ingest(cx, stream, message),
             Target::Sourcing(name, id) => {
-                let Some(mut stream) = self.streams.led(name) else { return };
-                let mut effects = Effects::new();
-                stream.sourcing_message(cx, &self.cluster, id, message, &mut effects);
-                self.run(cx, effects);
+                self.with_led_stream(cx, name, |led, cx, cluster, effects| {
+                    led.sourcing_message(cx, cluster, id, message, effects);
+                })
             }
             _ => {}
         }
@@ -361,6 +343,7 @@ impl Server {
             let (wall, next) = (cluster.wall(now), stream.next_index());
             (trace, goes_on) = cluster.router.traces.taken(wall, traced, &taken, next);
         }
+        let is_of_batch = matches!(taken, Taken::Fast { .. } | Taken::Staged { .. });
         let mut effects = Effects::new();
         stream.taken(taken, message.reply.as_ref(), cluster.domain(), &mut effects);
         if let Some(trace) = trace {
@@ -368,6 +351,9 @@ impl Server {
         }
         if goes_on {
             self.run(cx, effects);
+            if is_of_batch && let Some(mut led) = self.streams.led(name) {
+                led.arm_batches(cx, &self.cluster);
+            }
         }
         cx.because(before);
     }

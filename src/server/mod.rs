@@ -7,6 +7,7 @@
 mod advisory;
 mod answer;
 mod api;
+mod assignments;
 mod cluster;
 mod config;
 mod consumers;
@@ -17,10 +18,12 @@ mod front;
 mod group;
 mod groups;
 mod hosted;
+mod leadership;
 mod machine;
 mod messages;
 mod meta;
 mod note;
+mod replicas;
 mod router;
 mod settings;
 mod stimulus;
@@ -40,7 +43,7 @@ use crate::nats::Message;
 use cluster::Cluster;
 use disk::Disk;
 use front::Front;
-use hosted::{ConsumerStep, Effect, Effects, LeaderStep, ServerParts, StreamStep, Streams};
+use hosted::Streams;
 use router::Target;
 
 pub use config::{LeafRemote, ServerConfig};
@@ -174,46 +177,44 @@ impl Server {
     }
 
     fn timer(&mut self, cx: &mut Context<'_>, timer: Timer) {
-        let Self { cluster, streams, front, .. } = self;
-        let mut effects = Effects::new();
+        let router = &mut self.cluster.router;
         match timer {
-            Timer::Raft(group) => return self.group_timer(cx, &group),
-            Timer::Expire(name) => effects.push(Effect::Stream(name, StreamStep::Expire)),
-            Timer::Abandon(name) => effects.push(Effect::Stream(name, StreamStep::AbandonBatches)),
-            Timer::Direct(name) => effects.push(Effect::Stream(name, StreamStep::Look)),
-            Timer::Sourcing(name) => effects.push(Effect::Stream(name, StreamStep::TickSourcings)),
-            Timer::Ping(conn) => effects.push(Effect::Interest(cluster.router.ping(cx, conn))),
-            Timer::Dial(peer) => cluster.router.routes.dial(cx, peer),
-            Timer::DialLeaf(remote) => cluster.router.dial_hub(cx, remote),
-            Timer::LeafLate(remote, conn) => cluster.router.leaf_late(cx, remote, conn),
+            Timer::Raft(group) => self.group_timer(cx, &group),
+            Timer::Expire(name) => self.with_stream(cx, &name, HostedStream::expire),
+            Timer::Abandon(name) => self.with_stream(cx, &name, HostedStream::abandon_batches),
+            Timer::Direct(name) => {
+                self.with_stream(cx, &name, |stream, cx, _, effects| stream.look(cx, effects))
+            }
+            Timer::Sourcing(name) => self.tick_sourcings(cx, &name),
+            Timer::Ping(conn) => {
+                let changes = router.ping(cx, conn);
+                self.change_interest(cx, changes);
+            }
+            Timer::Dial(peer) => router.routes.dial(cx, peer),
+            Timer::DialLeaf(remote) => router.dial_hub(cx, remote),
+            Timer::LeafLate(remote, conn) => router.leaf_late(cx, remote, conn),
             Timer::Refuse(_)
             | Timer::RefuseOffline
             | Timer::Gather(_)
             | Timer::GatherConsumers(_)
-            | Timer::Transfer(_) => {
-                let effects = &mut effects;
-                front.timer(&mut ServerParts { cx, cluster, streams, effects }, timer);
-            }
+            | Timer::Transfer(_) => self.with_front(cx, |front, server| front.timer(server, timer)),
             Timer::Later => {
                 if let Some((target, message)) = self.memory.later.pop_front() {
                     self.deliver(cx, &target, &message);
                 }
             }
-            Timer::Move => streams.work_on_moves(cluster, &mut effects),
-            Timer::Sweep(name) => effects.push(Effect::Leader(name, LeaderStep::Sweep)),
-            Timer::Consumer(stream, consumer) => {
-                effects.push(Effect::Consumer((stream, consumer), ConsumerStep::Tick));
-            }
+            Timer::Move => self.advance_moves(cx),
+            Timer::Sweep(name) => self.sweep(cx, &name),
+            Timer::Consumer(stream, consumer) => self.tick_consumer(cx, &(stream, consumer)),
             Timer::Written => {
                 let write = self.disk.written();
                 self.written(cx, write);
             }
-            Timer::Leave => return self.leave(cx),
+            Timer::Leave => self.leave(cx),
             Timer::Exit => {
-                streams.sync();
+                self.streams.sync();
                 cx.exit();
             }
         }
-        self.run(cx, effects);
     }
 }

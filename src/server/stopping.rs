@@ -49,7 +49,7 @@ impl Server {
         let mut any = false;
         let streams: Vec<Arc<str>> = self.streams.keys().cloned().collect();
         for stream in streams {
-            self.with_consumers_led(cx, &stream, &mut |consumer, cx| any |= consumer.shut_down(cx));
+            self.with_consumers_led(cx, &stream, |consumer, cx| any |= consumer.shut_down(cx));
         }
         any
     }

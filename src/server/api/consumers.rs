@@ -12,9 +12,7 @@ use crate::nats::api::{
 };
 use crate::server::answer::page;
 use crate::server::cluster::Place;
-use crate::server::hosted::{
-    ConsumerId, ConsumerStep, Effect, Effects, Gone, HostedConsumer, ReplicaStep, has_subscribers,
-};
+use crate::server::hosted::{ConsumerId, Effect, Effects, HostedConsumer, has_subscribers};
 use crate::server::meta::{Assignment, ConsumerAssignment, MetaCommand};
 
 use super::{Call, Outcome, Result};
@@ -39,15 +37,14 @@ impl Call<'_> {
             ConsumerCall::Names => self.consumer_names(stream),
             ConsumerCall::Info(name) => {
                 self.known_consumer(stream, name)?;
-                Ok(vec![Effect::Consumer(id(name), ConsumerStep::Inform(false, requester()))])
+                Ok(vec![Effect::ConsumerInfo(id(name), requester())])
             }
             ConsumerCall::Delete(name) => self.delete_consumer(stream, name),
             ConsumerCall::Pause(name) => self.pause_consumer(stream, name),
             ConsumerCall::Unpin(name) => {
                 let request = UnpinRequest::decode(self.body)?;
                 self.known_consumer(stream, name)?;
-                let unpin = ConsumerStep::Unpin(request.group, requester());
-                Ok(vec![Effect::Consumer(id(name), unpin)])
+                Ok(vec![Effect::Unpin(id(name), request.group, requester())])
             }
             ConsumerCall::LeaderStepDown(name) => self.step_down(|| {
                 self.known_consumer(stream, name)?;
@@ -154,8 +151,7 @@ impl Call<'_> {
         let id: ConsumerId = (stream.into(), name.into());
         let hidden = self.hosted_here(stream, name).is_some_and(HostedConsumer::is_hidden);
         if hidden && !self.cluster.config.is_clustered() {
-            let remove = ReplicaStep::Remove(Gone::Deleted);
-            return Ok(vec![Effect::Replica((id.0, Some(id.1)), remove), self.done()]);
+            return Ok(vec![Effect::RemoveConsumer(id), self.done()]);
         }
         self.known_consumer(stream, name)?;
         let ((stream, consumer), requester) = (id, Some(self.requester.clone()));

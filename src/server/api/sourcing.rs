@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::jetstream::consumer::{Admitted, Consumer, Surroundings, admit};
 use crate::kernel::Rng;
 use crate::nats::api::{AckPolicy, ConsumerConfig, ConsumerCreateRequest, Retention};
-use crate::server::hosted::{Effect, Effects, HostedConsumer, ReplicaStep};
+use crate::server::hosted::{Effect, Effects, HostedConsumer};
 use crate::server::meta::MetaCommand;
 
 use super::consumers::NAME;
@@ -45,8 +45,7 @@ impl Call<'_> {
         let consumer = Consumer::new(stream.into(), name, config.into(), self.now);
         let mut hosted = HostedConsumer::new(consumer, None);
         hosted.created_for = Some(self.requester.clone());
-        let (stream, name) = hosted.id();
-        Ok(vec![Effect::Replica((stream, Some(name)), ReplicaStep::Host(Box::new(hosted)))])
+        Ok(vec![Effect::HostConsumer(Box::new(hosted))])
     }
 
     /// Creates a consumer that the API shows, or changes the deliver subject of the existing one.

@@ -15,7 +15,7 @@ use crate::nats::api::{
 use crate::server::answer::page;
 use crate::server::cluster::Place;
 use crate::server::group::{GroupCall, Member};
-use crate::server::hosted::{Effect, Effects, LeaderStep};
+use crate::server::hosted::{Effect, Effects};
 use crate::server::meta::{Assignment, MetaCommand};
 
 use super::{Call, Outcome, Result};
@@ -27,7 +27,7 @@ impl Call<'_> {
     }
 
     fn change(&self, name: &str, command: StreamCommand) -> Effect {
-        Effect::Leader(name.into(), LeaderStep::Change(command, self.requester.clone()))
+        Effect::ChangeStream(name.into(), command, self.requester.clone())
     }
 
     fn normalised(&self, request: CreateRequest) -> Result<StreamConfig> {

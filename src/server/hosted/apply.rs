@@ -20,7 +20,6 @@ use crate::server::cluster::Cluster;
 use crate::server::meta::Requester;
 use crate::server::{Note, Removal};
 
-use super::effect::{LeaderStep, StreamStep};
 use super::retention::may_be_wanted;
 use super::{Effect, Effects, HostedStream, LedStream, StoreEvent};
 
@@ -68,15 +67,12 @@ impl LedStream<'_> {
             Taken::Fast { told, command } => {
                 tell_publisher(told, effects);
                 if let Some(command) = command {
-                    effects.push(Effect::Command(Arc::clone(&stream), command));
+                    effects.push(Effect::Command(stream, command));
                 }
-                effects.push(Effect::Leader(stream, LeaderStep::ArmBatches));
             }
             Taken::Staged { batch, number } => {
-                let note = Note::Staged { stream: Arc::clone(&stream), batch, number };
-                effects.push(Effect::Note(note));
+                effects.push(Effect::Note(Note::Staged { stream, batch, number }));
                 self.reply(reply, Bytes::new(), effects);
-                effects.push(Effect::Leader(stream, LeaderStep::ArmBatches));
             }
         }
     }
@@ -254,7 +250,7 @@ impl HostedStream {
         }
         let expires = all.iter().any(|stored| stored.message.ttl != Ttl::Unset);
         if expires || self.needs_expiry() {
-            effects.push(Effect::Stream(Arc::clone(&self.name), StreamStep::ArmExpiry));
+            effects.push(Effect::ArmExpiry(Arc::clone(&self.name)));
         }
     }
 

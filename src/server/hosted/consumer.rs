@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
-use crate::jetstream::consumer::{Consumer, Cx, Output, same_filters};
+use crate::jetstream::consumer::{Consumer, Cx, Output};
 use crate::jetstream::cow::CowMap;
 use crate::jetstream::stream::Stream;
 use crate::kernel::{EventId, Rng, Time};
@@ -15,15 +15,14 @@ use crate::nats::api::{
 use crate::nats::{Message, Subject};
 use crate::server::answer::{Answer, answer, refusal};
 use crate::server::cluster::{Cluster, without_status};
-use crate::server::group::{GroupCall, Member};
+use crate::server::group::Member;
 use crate::server::meta::Requester;
 use crate::server::note::Redelivery;
-use crate::server::router::{Target, domain_free, resubscribe};
+use crate::server::router::{Change, Target, domain_free, resubscribe};
 use crate::server::timer::{DeadlineTimer, arm};
 use crate::server::{Account, ConsumerNote, Context, Note, Timer};
 
-use super::effect::{ConsumerStep, LeaderStep};
-use super::{ConsumerId, Effect, Effects, GroupEvent, HostedStream};
+use super::{ConsumerId, Effect, Effects, HostedStream};
 
 /// A consumer that has a replica on this server.
 #[derive(Debug, Clone)]
@@ -122,67 +121,37 @@ impl HostedConsumer {
 
     /// Subscribes to the subjects that the consumer's leader needs, and unsubscribes from those it no longer
     /// needs.
-    fn subscribe(&mut self, cluster: &Cluster) -> Effect {
+    pub(crate) fn subscribe(&mut self, cluster: &Cluster) -> Vec<Change> {
         self.resubscribe(self.consumer.subscriptions(Account::Global.name(), cluster.domain()))
     }
 
-    fn resubscribe(&mut self, wanted: Vec<Subject>) -> Effect {
+    fn resubscribe(&mut self, wanted: Vec<Subject>) -> Vec<Change> {
         let had = std::mem::replace(&mut self.subscribed, wanted);
         let (stream, consumer) = self.id();
         let target = Target::Consumer(stream, consumer);
-        Effect::Interest(resubscribe(&had, &self.subscribed, None, &target))
+        resubscribe(&had, &self.subscribed, None, &target)
     }
 
-    fn then(&self, step: ConsumerStep) -> Effect {
-        Effect::Consumer(self.id(), step)
+    /// Publishes that this server is the new leader of a replicated consumer.
+    pub(crate) fn elected(&self, now: Time, cluster: &Cluster, effects: &mut Effects) {
+        let leader = Arc::clone(&cluster.config.name);
+        let replicas = cluster.all_replicas(now, self.group.as_ref());
+        self.advise(ConsumerAdvisory::LeaderElected { leader, replicas }, effects);
     }
 
-    /// Starts a new replica: alone, or as a member of its group.
-    pub(crate) fn begin(&self) -> Effect {
-        match &self.group {
-            None => self.then(ConsumerStep::Lead),
-            Some((group, _)) => Effect::Group(Arc::clone(group), GroupCall::Start),
-        }
+    /// Publishes that the group has not heard from a quorum for too long.
+    pub(crate) fn quorum_lost(&self, now: Time, cluster: &Cluster, effects: &mut Effects) {
+        let replicas = cluster.all_replicas(now, self.group.as_ref());
+        self.advise(ConsumerAdvisory::QuorumLost { replicas }, effects);
     }
 
-    /// Adds the effects of an event in the consumer's group.
-    pub(super) fn group_event(
-        &mut self,
-        cx: &mut Context<'_>,
-        cluster: &Cluster,
-        event: GroupEvent,
-        effects: &mut Effects,
-    ) {
-        match event {
-            GroupEvent::Elected => self.lead(cluster, effects),
-            GroupEvent::Deposed => effects.push(self.unlead(cx)),
-            GroupEvent::QuorumLost => {
-                let replicas = cluster.all_replicas(cx.now(), self.group.as_ref());
-                self.advise(ConsumerAdvisory::QuorumLost { replicas }, effects);
-            }
-            GroupEvent::MembersChanged => {}
-            GroupEvent::Follows => self.created_for = None,
-        }
+    /// Forgets the causes of postponed deliveries, as all events of this moment are handled.
+    pub(crate) fn end_tick(&mut self) {
+        self.postponed.clear();
     }
 
-    /// Makes this server the leader.
-    pub(super) fn lead(&mut self, cluster: &Cluster, effects: &mut Effects) {
-        if self.leading {
-            // It had no other replicas and has a group now.
-            return effects.push(self.then(ConsumerStep::AdviseElected));
-        }
-        self.leading = true;
-        effects.push(self.subscribe(cluster));
-        effects.push(self.then(ConsumerStep::Begin));
-        if self.group.is_some() {
-            effects.push(self.then(ConsumerStep::AdviseElected));
-        }
-        effects.push(self.then(ConsumerStep::TellInterest));
-        effects.push(Effect::ArmMoves);
-    }
-
-    /// Ends this server's leadership.
-    pub(crate) fn unlead(&mut self, cx: &mut Context<'_>) -> Effect {
+    /// Ends this server's leadership. Returns the subscriptions to end.
+    pub(crate) fn unlead(&mut self, cx: &mut Context<'_>) -> Vec<Change> {
         self.leading = false;
         self.consumer.unlead();
         self.last_events = CowMap::default();
@@ -250,7 +219,7 @@ impl HostedStream {
     }
 }
 
-/// Returns what a consumer of this stream may use. Not generic, so that there is only one copy of it.
+/// Returns what a consumer of this stream may use.
 fn surroundings<'a>(
     cx: &'a mut Context<'_>,
     stream: &'a Stream,
@@ -284,67 +253,29 @@ impl LocalConsumer<'_> {
         (result, out)
     }
 
-    /// Continues with a step.
-    pub(crate) fn step(
+    /// Unpins the client of a priority group, and answers the request for that.
+    pub(crate) fn unpin(
         &mut self,
-        step: ConsumerStep,
         cx: &mut Context<'_>,
         cluster: &Cluster,
+        group: &str,
+        requester: Requester,
         effects: &mut Effects,
     ) {
-        match step {
-            ConsumerStep::Lead => self.hosted.lead(cluster, effects),
-            ConsumerStep::Begin => self.begin(cx, cluster, effects),
-            ConsumerStep::Tick => self.tick(cx, cluster, effects),
-            ConsumerStep::MomentOver => self.hosted.postponed.clear(),
-            ConsumerStep::Reconfigure(config, waits) => {
-                self.reconfigure(cx, cluster, &config, waits.as_ref(), effects);
-            }
-            ConsumerStep::Adopt(config) => {
-                if *self.hosted.consumer.config() != config {
-                    self.reconfigure(cx, cluster, &config, None, effects);
-                }
-            }
-            ConsumerStep::Inform(created, requester) => {
-                self.inform(cx, cluster, created, requester, effects);
-            }
-            ConsumerStep::Unpin(group, requester) => {
-                let (unpinned, out) =
-                    self.call(cx, cluster, |consumer, cx| consumer.unpin(cx, &group));
-                let id = self.hosted.id();
-                let call = ConsumerCall::Unpin(&id.1);
-                let endpoint = Endpoint::Consumer { stream: &id.0, call };
-                let answer = match unpinned {
-                    Ok(()) => answer(endpoint, Success::default()),
-                    Err(error) => refusal(endpoint, error),
-                };
-                effects.push(Effect::Outputs(id, out));
-                effects.push(Effect::Respond(requester, answer));
-            }
-            ConsumerStep::AdviseElected => {
-                let leader = Arc::clone(&cluster.config.name);
-                let replicas = cluster.all_replicas(cx.now(), self.hosted.group.as_ref());
-                let advisory = ConsumerAdvisory::LeaderElected { leader, replicas };
-                self.hosted.advise(advisory, effects);
-            }
-            ConsumerStep::TellInterest => {
-                let config = self.hosted.consumer.config();
-                if !config.is_push() {
-                    return;
-                }
-                let active = has_subscribers(cluster, config);
-                let tell = |consumer: &mut Consumer, cx: &mut Cx<'_>| {
-                    consumer.interest_changed(cx, active);
-                };
-                let ((), out) = self.call(cx, cluster, tell);
-                effects.push(Effect::Outputs(self.hosted.id(), out));
-            }
-        }
+        let (unpinned, out) = self.call(cx, cluster, |consumer, cx| consumer.unpin(cx, group));
+        let id = self.hosted.id();
+        let endpoint = Endpoint::Consumer { stream: &id.0, call: ConsumerCall::Unpin(&id.1) };
+        let answer = match unpinned {
+            Ok(()) => answer(endpoint, Success::default()),
+            Err(error) => refusal(endpoint, error),
+        };
+        effects.push(Effect::Outputs(id, out));
+        effects.push(Effect::Respond(requester, answer));
     }
 
     /// Answers a request with the consumer's state. As on the real server, this drops waiting pull requests
-    /// whose reply subject has no more subscribers.
-    fn inform(
+    /// whose reply subject has no more subscribers. `created`: whether the request was to create it.
+    pub(crate) fn answer_info(
         &mut self,
         cx: &mut Context<'_>,
         cluster: &Cluster,
@@ -364,7 +295,8 @@ impl LocalConsumer<'_> {
         effects.push(Effect::Respond(requester, answer));
     }
 
-    fn begin(&mut self, cx: &mut Context<'_>, cluster: &Cluster, effects: &mut Effects) {
+    /// Begins to lead, once the server is subscribed for it.
+    pub(crate) fn lead(&mut self, cx: &mut Context<'_>, cluster: &Cluster, effects: &mut Effects) {
         let replicated = self.hosted.group.is_some();
         let (info, out) =
             self.call(cx, cluster, |consumer, cx| consumer.lead(cx, replicated, false));
@@ -379,57 +311,23 @@ impl LocalConsumer<'_> {
         effects.push(Effect::Outputs(self.hosted.id(), out));
     }
 
-    /// Applies a new configuration. `waits`: the request to answer, if the consumer is led here.
-    fn reconfigure(
+    /// Handles the timer for the consumer's deadlines. Returns its outputs and their cause, if one is due.
+    pub(crate) fn tick(
         &mut self,
         cx: &mut Context<'_>,
         cluster: &Cluster,
-        config: &Arc<ConsumerConfig>,
-        waits: Option<&Requester>,
-        effects: &mut Effects,
-    ) {
-        let leading = self.hosted.leading;
-        let before = self.hosted.consumer.config();
-        let wants_others = !same_filters(before, config);
-        let note = (before != config).then(|| self.hosted.note(ConsumerNote::Updated));
-        let floor = self.hosted.consumer.ack_floor().sseq;
-        let (info, out) =
-            self.call(cx, cluster, |consumer, cx| consumer.reconfigure(cx, Arc::clone(config)));
-        let id = self.hosted.id();
-        let mut caused = Effects::new();
-        if let Some(requester) = waits.filter(|_| leading) {
-            caused.push(self.hosted.answer_created(cx.now(), cluster, info, requester));
-        }
-        caused.push(Effect::Outputs(id, out));
-        if leading {
-            caused.push(self.hosted.subscribe(cluster));
-            caused.push(self.hosted.then(ConsumerStep::TellInterest));
-        }
-        if wants_others {
-            let stream = Arc::clone(self.hosted.consumer.stream());
-            caused.push(Effect::Leader(stream, LeaderStep::SweepUnwanted(floor)));
-        }
-        match note {
-            Some(note) => effects.push(Effect::Within(note, caused)),
-            None => effects.append(&mut caused),
-        }
-    }
-
-    /// Handles the timer for the consumer's deadlines.
-    fn tick(&mut self, cx: &mut Context<'_>, cluster: &Cluster, effects: &mut Effects) {
+    ) -> Option<(EventId, Vec<Output>)> {
         self.hosted.timer = None;
         let now = cx.now();
         let due = self.hosted.consumer.next_deadline().is_some_and(|due| due <= now);
         if !due {
             self.hosted.arm(cx);
-            return;
+            return None;
         }
         // The cause is the request for messages, not that it had to wait.
         let cause = self.hosted.postponed.last().map_or(cx.cause(), |(_, reason)| *reason);
         let ((), out) = self.call(cx, cluster, |consumer, cx| consumer.tick(cx));
-        let outputs = Effect::Outputs(self.hosted.id(), out);
-        effects.push(Effect::Under(cause, vec![outputs]));
-        effects.push(self.hosted.then(ConsumerStep::MomentOver));
+        Some((cause, out))
     }
 
     /// Handles a message for the consumer: a pull request, an acknowledgement, a response to flow control, or

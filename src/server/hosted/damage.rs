@@ -62,7 +62,7 @@ impl Streams {
 
 impl HostedStream {
     /// Reads the files of the stream when the process starts. Drops what follows a damaged record.
-    pub(super) fn read_disk(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn read_disk(&mut self, cx: &mut Context<'_>) {
         self.stream.forget_lost();
         let messages = self.cut_messages(cx.now());
         let entries = self.cut_log();

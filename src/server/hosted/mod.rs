@@ -4,7 +4,6 @@
 //! operation of the leader is a method of [`LedStream`], which exists only for a stream that is led here.
 
 mod apply;
-mod changes;
 mod consumer;
 mod consumer_output;
 mod damage;
@@ -37,12 +36,9 @@ use super::timer::DeadlineTimer;
 pub use consumer::HostedConsumer;
 pub(super) use consumer::{LocalConsumer, has_subscribers};
 pub use damage::{Damage, Record};
-pub(super) use effect::{
-    ConsumerId, ConsumerStep, Effect, Effects, Gone, LeaderStep, ReplicaStep, ServerParts,
-    StoreEvent, StreamStep,
-};
+pub(super) use effect::{ConsumerId, Effect, Effects, Gone, ServerParts, StoreEvent};
 pub use sourcing::{HostedSourcing, Sourcings};
-pub(super) use streams::{GroupEvent, Streams};
+pub(super) use streams::Streams;
 
 /// A stream that has a replica on this server.
 #[derive(Debug, Clone)]

@@ -13,7 +13,7 @@ use crate::server::group::GroupCall;
 use crate::server::meta::{MetaCommand, Move, MoveStep, home_of_consumer};
 use crate::server::{Context, Timer};
 
-use super::{Effect, Effects, ReplicaStep, Streams};
+use super::{Effect, Effects, Streams};
 
 /// The interval at which a leader checks for the next step.
 const STEP: Span = Span::millis(50);
@@ -41,16 +41,14 @@ impl Streams {
         all
     }
 
-    /// Handles the timer for moves.
-    pub(crate) fn work_on_moves(&mut self, cluster: &Cluster, effects: &mut Effects) {
+    /// Handles the timer for moves. Returns the streams and consumers that are led here and move.
+    pub(crate) fn move_timer_fired(&mut self, cluster: &Cluster) -> Vec<Asset> {
         self.moving = false;
-        for asset in self.moves_led_here(cluster) {
-            effects.push(Effect::Replica(asset, ReplicaStep::Move));
-        }
-        effects.push(Effect::ArmMoves);
+        self.moves_led_here(cluster)
     }
 
-    pub(super) fn work_on_move(
+    /// Adds the next step of a move.
+    pub(crate) fn advance_move(
         &self,
         cx: &mut Context<'_>,
         cluster: &Cluster,

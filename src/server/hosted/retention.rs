@@ -96,7 +96,7 @@ impl LedStream<'_> {
 
     /// Removes the messages that all consumers are done with, when a stream changes to interest retention;
     /// without consumers, all messages. Messages that no consumer ever wanted stay.
-    pub(super) fn sweep_for_interest(&self, now: Time, cluster: &Cluster, effects: &mut Effects) {
+    pub(crate) fn sweep_for_interest(&self, now: Time, cluster: &Cluster, effects: &mut Effects) {
         if !cluster.knows_consumers(now) {
             return;
         }

@@ -17,7 +17,6 @@ use crate::server::router::{Target, resubscribe};
 use crate::server::timer::{DeadlineTimer, arm};
 use crate::server::{Account, Context, Note, SourcingNote, Timer};
 
-use super::effect::LeaderStep;
 use super::{Effect, Effects};
 
 /// The number of messages a mirror may be behind when it begins to answer direct gets for its origin.
@@ -52,6 +51,12 @@ pub(super) fn note_sourcing(stream: &Arc<str>, sourcing: &Sourcing, what: Sourci
     Note::Sourcing { stream, origin, kind: sourcing.kind(), what }
 }
 
+/// Returns the mirror and the sources that a stream is configured with.
+fn configured(stream: &Stream) -> impl Iterator<Item = (Kind, &StreamSource)> {
+    let mirror = stream.config().mirror.iter().map(|mirror| (Kind::Mirror, mirror));
+    mirror.chain(stream.config().sources.iter().map(|source| (Kind::Source, source)))
+}
+
 impl Deref for Sourcings {
     type Target = [HostedSourcing];
 
@@ -71,10 +76,6 @@ impl Sourcings {
 
     pub(super) fn get_mut(&mut self, id: &str) -> Option<&mut HostedSourcing> {
         self.all.iter_mut().find(|hosted| **hosted.sourcing.id() == *id)
-    }
-
-    pub(super) fn then(&self, step: LeaderStep) -> Effect {
-        Effect::Leader(Arc::clone(&self.of), step)
     }
 
     /// Returns whether a mirror has nearly all messages.
@@ -149,16 +150,13 @@ impl Sourcings {
         if let Some(deletion) = stale.deletion(false) {
             effects.push(Effect::Publish(deletion));
         }
-        effects.push(self.then(LeaderStep::ArmSourcings));
+        effects.push(Effect::ArmSourcings(Arc::clone(&self.of)));
     }
 
-    /// Handles the timer.
-    pub(super) fn timer(&mut self, effects: &mut Effects) {
+    /// Handles the timer. Returns the IDs of all, each of which may be due.
+    pub(crate) fn timer_fired(&mut self) -> Vec<Arc<str>> {
         self.timer = None;
-        for hosted in self.iter() {
-            effects.push(self.then(LeaderStep::Tick(Arc::clone(hosted.sourcing.id()))));
-        }
-        effects.push(self.then(LeaderStep::ArmSourcings));
+        self.iter().map(|hosted| Arc::clone(hosted.sourcing.id())).collect()
     }
 
     /// Retries mirrors and sources whose origin may be reachable now, as a leaf link has new interest in this
@@ -202,36 +200,35 @@ impl Sourcings {
     }
 
     /// Sets the timer to the first deadline.
-    pub(super) fn arm(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn arm(&mut self, cx: &mut Context<'_>) {
         let due = self.iter().map(|hosted| hosted.sourcing.deadline()).min();
         let Some(due) = due else { return };
         let times = (cx.now(), due);
         arm(cx, &mut self.timer, times, || Timer::Sourcing(Arc::clone(&self.of)));
     }
 
-    /// Starts the mirror or sources that the stream is configured with, and ends others before.
-    pub(super) fn start(
+    /// Ends the mirror or sources that the stream is no longer configured with.
+    pub(crate) fn end_unconfigured(&mut self, stream: &Stream, effects: &mut Effects) {
+        for hosted in std::mem::take(&mut self.all) {
+            let own = (hosted.sourcing.kind(), hosted.sourcing.source());
+            if configured(stream).any(|wanted| wanted == own) {
+                self.all.push(hosted);
+            } else {
+                effects.push(self.ended(&hosted, true));
+            }
+        }
+    }
+
+    /// Starts the mirror or sources that the stream is configured with, unless they run.
+    pub(crate) fn start(
         &mut self,
         cx: &mut Context<'_>,
         stream: &Stream,
         replicated: bool,
         domain: Option<&Arc<str>>,
-        effects: &mut Effects,
     ) {
         let config = stream.config();
-        let mirror = config.mirror.iter().map(|mirror| (Kind::Mirror, mirror));
-        let sources = config.sources.iter().map(|source| (Kind::Source, source));
-        let wanted: Vec<(Kind, &StreamSource)> = mirror.chain(sources).collect();
-        let (kept, gone): (Vec<_>, Vec<_>) =
-            std::mem::take(&mut self.all).into_iter().partition(|hosted| {
-                wanted.contains(&(hosted.sourcing.kind(), hosted.sourcing.source()))
-            });
-        self.all = kept;
-        if !gone.is_empty() {
-            gone.iter().for_each(|hosted| effects.push(self.ended(hosted, true)));
-            return effects.push(self.then(LeaderStep::StartSourcings));
-        }
-        for (kind, source) in wanted {
+        for (kind, source) in configured(stream) {
             if self.get_mut(&source_id(source)).is_some() {
                 continue;
             }
@@ -250,7 +247,7 @@ impl Sourcings {
     }
 
     /// Handles the deadline of a mirror or source, if it has come.
-    pub(super) fn tick(
+    pub(crate) fn tick(
         &mut self,
         cx: &mut Context<'_>,
         stream: &Stream,
@@ -270,7 +267,7 @@ impl Sourcings {
             caused.push(Effect::Publish(deletion));
         }
         caused.push(self.listen(id));
-        caused.push(self.then(LeaderStep::Tick(Arc::clone(id))));
+        caused.push(Effect::TickSourcing(Arc::clone(&self.of), Arc::clone(id)));
         effects.push(Effect::Within(note_sourcing(&self.of, &stale, what), caused));
     }
 
@@ -321,8 +318,8 @@ mod tests {
         let stream = Stream::new(Arc::new(config), Time::ZERO);
         let (mut sourcings, mut cx) = (Sourcings::new("M".into()), TestHost::new());
         let mut effects = Effects::new();
-        sourcings.start(&mut cx, &stream, false, None, &mut effects);
-        assert_eq!((effects.len(), cx.timers.len()), (0, 1));
+        sourcings.start(&mut cx, &stream, false, None);
+        assert_eq!(cx.timers.len(), 1);
         let id = Arc::clone(sourcings[0].sourcing.id());
         sourcings.tick(&mut cx, &stream, &id, &mut effects);
         assert!(effects.is_empty(), "it waits first");

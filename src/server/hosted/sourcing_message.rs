@@ -9,7 +9,6 @@ use crate::nats::Message;
 use crate::server::cluster::Cluster;
 use crate::server::{Context, SourcingNote};
 
-use super::effect::{LeaderStep, StreamStep};
 use super::retention::may_be_wanted;
 use super::sourcing::{HostedSourcing, Sourcings, note_sourcing};
 use super::{Effect, Effects, HostedStream, LedStream};
@@ -123,9 +122,9 @@ impl Sourcings {
             caused.push(Effect::Command(Arc::clone(&stream), StreamCommand::Skip { to }));
         }
         if follows {
-            caused.push(Effect::Stream(stream, StreamStep::OfferDirect));
+            caused.push(Effect::OfferDirect(Arc::clone(&stream)));
         }
-        caused.push(self.then(LeaderStep::ArmSourcings));
+        caused.push(Effect::ArmSourcings(stream));
         effects.push(Effect::Within(note, caused));
     }
 

@@ -10,8 +10,7 @@ use crate::server::cluster::{Asset, Cluster};
 use crate::server::group::{GroupRaft, GroupState, Member};
 
 use super::{
-    ConsumerId, ConsumerStep, Effect, Effects, HostedConsumer, HostedStream, LeaderStep, LedStream,
-    LocalConsumer, StoreEvent,
+    ConsumerId, Effect, Effects, HostedConsumer, HostedStream, LedStream, LocalConsumer, StoreEvent,
 };
 
 /// The streams that have a replica on a server.
@@ -20,21 +19,6 @@ pub(crate) struct Streams {
     all: BTreeMap<Arc<str>, HostedStream>,
     /// True if the timer for moves is set.
     pub(super) moving: bool,
-}
-
-/// An event in a Raft group that concerns what it replicates.
-#[derive(Debug, Clone, Copy)]
-pub(crate) enum GroupEvent {
-    /// This server leads it.
-    Elected,
-    /// This server no longer leads it.
-    Deposed,
-    /// This server leads it and has not heard from a quorum for too long.
-    QuorumLost,
-    /// Another server leads it.
-    Follows,
-    /// It has other members.
-    MembersChanged,
 }
 
 impl Deref for Streams {
@@ -78,8 +62,21 @@ impl Streams {
         self.all.get_mut(stream)?.consumer(name)
     }
 
-    /// Adds the effects of a changed interest in a subject. `grows`: whether it has grown behind a leaf
-    /// connection.
+    /// Returns the consumers of a stream that have a replica here.
+    pub(crate) fn consumer_ids(&self, stream: &str) -> Vec<ConsumerId> {
+        let consumers =
+            self.all.get(stream).into_iter().flat_map(|stream| stream.consumers.values());
+        consumers.map(HostedConsumer::id).collect()
+    }
+
+    /// Returns the consumers that deliver to a subject.
+    pub(crate) fn delivering_to(&self, subject: &str) -> Vec<ConsumerId> {
+        let consumers = self.all.values().flat_map(|stream| stream.consumers.values());
+        consumers.filter(|hosted| hosted.delivers_to(subject)).map(HostedConsumer::id).collect()
+    }
+
+    /// Passes a changed interest in a subject to the mirrors and sources. `grows`: whether it has grown behind
+    /// a leaf connection.
     pub(crate) fn interest_changed(
         &mut self,
         cx: &mut Context<'_>,
@@ -89,11 +86,6 @@ impl Streams {
     ) {
         if let Some(made) = subject.strip_prefix("$JS.API.CONSUMER.RESET.") {
             self.all.values_mut().for_each(|stream| stream.sourcings.consumer_made(cx, made));
-        }
-        for hosted in self.all.values().flat_map(|stream| stream.consumers.values()) {
-            if hosted.delivers_to(subject) {
-                effects.push(Effect::Consumer(hosted.id(), ConsumerStep::TellInterest));
-            }
         }
         if grows && subject.starts_with("$JS.") {
             for stream in self.all.values_mut() {
@@ -147,6 +139,11 @@ impl Streams {
         }
     }
 
+    /// Returns the name of the group of a stream or consumer.
+    pub(crate) fn group_name(&self, asset: &Asset) -> Option<Arc<str>> {
+        self.group_of(asset).map(|(name, _)| Arc::clone(name))
+    }
+
     /// Returns the state of a stream or consumer for a snapshot.
     pub(crate) fn state_of(&self, (stream, consumer): &Asset) -> Option<GroupState> {
         let stream = self.all.get(stream)?;
@@ -181,9 +178,7 @@ impl Streams {
                     consumer.unlead();
                     consumer.reconfigure(cx, config);
                 });
-                effects.push(Effect::Outputs((Arc::clone(&name), consumer), out));
-                // Messages acknowledged while the consumer had no replica here are still stored.
-                effects.push(Effect::Leader(name, LeaderStep::Sweep));
+                effects.push(Effect::Outputs((name, consumer), out));
             }
             _ => {}
         }
@@ -199,32 +194,6 @@ impl Streams {
             stream.is_on_disk() && is_named(stream.group.as_ref(), group)
                 || stream.consumers.values().any(on_disk)
         })
-    }
-
-    /// Adds the effects of an event in a group on what it replicates.
-    pub(crate) fn group_event(
-        &mut self,
-        cx: &mut Context<'_>,
-        cluster: &Cluster,
-        group: &str,
-        event: GroupEvent,
-        effects: &mut Effects,
-    ) {
-        let Some((name, consumer)) = self.owner_of(group) else { return };
-        let Some(stream) = self.all.get_mut(&name) else { return };
-        if let Some(consumer) = consumer.and_then(|consumer| stream.consumers.get_mut(&consumer)) {
-            return consumer.group_event(cx, cluster, event, effects);
-        }
-        match event {
-            GroupEvent::Elected => stream.lead(effects),
-            GroupEvent::Deposed => stream.unlead(cx, effects),
-            GroupEvent::QuorumLost => effects.push(stream.quorum_lost(cx.now(), cluster)),
-            GroupEvent::MembersChanged => effects.push(stream.offer_direct()),
-            GroupEvent::Follows => {
-                stream.created_for = None;
-                stream.look_soon(cx);
-            }
-        }
     }
 
     /// Resets what is lost when the process crashes. A server without a cluster does not even keep the names

@@ -58,10 +58,11 @@ impl HostedStream {
         for command in commands {
             effects.push(Effect::Command(Arc::clone(&self.name), command));
         }
-        effects.push(self.then_arm_expiry());
+        effects.push(Effect::ArmExpiry(Arc::clone(&self.name)));
     }
 
-    pub(super) fn expire_at_once(
+    /// Removes the messages that have expired by now without waiting for the timer.
+    pub(crate) fn expire_at_once(
         &mut self,
         cx: &mut Context<'_>,
         cluster: &Cluster,
@@ -93,7 +94,7 @@ impl HostedStream {
         }
         self.sourcings.owed_until(index, effects);
         if is_copy && self.may_offer_more() {
-            effects.push(self.then_offer_direct());
+            effects.push(Effect::OfferDirect(Arc::clone(&self.name)));
         }
     }
 
@@ -115,7 +116,7 @@ impl HostedStream {
 
 impl LedStream<'_> {
     /// Sets the timer for the next batch that is abandoned.
-    pub(super) fn arm_batches(&mut self, cx: &mut Context<'_>, cluster: &Cluster) {
+    pub(crate) fn arm_batches(&mut self, cx: &mut Context<'_>, cluster: &Cluster) {
         if self.abandoning.is_some() {
             return;
         }

@@ -1,0 +1,268 @@
+//! The life of the replicas on a server: they are created, started, reconciled with their assignments,
+//! reconfigured and removed.
+//!
+//! Each step may publish or subscribe, and with that change any stream or consumer. So the next step looks
+//! its replica up again, and does nothing if it is gone.
+
+use std::sync::Arc;
+
+use crate::jetstream::backup::Backup;
+use crate::jetstream::consumer::same_filters;
+use crate::kernel::ProcId;
+use crate::nats::api::{ConsumerConfig, Retention, StreamConfig};
+
+use super::cluster::{Asset, Fate};
+use super::group::GroupCall;
+use super::hosted::{ConsumerId, Effect, Effects, Gone};
+use super::meta::{Assignment, Requester};
+use super::{ConsumerNote, Context, HostedConsumer, Note, Server};
+
+impl Server {
+    /// Makes the replica of a stream or consumer agree with its assignment: creates, changes or removes it.
+    /// `preferred`: the first leader of a new group. `created_for`: the request that created a consumer.
+    pub(super) fn reconcile(
+        &mut self,
+        cx: &mut Context<'_>,
+        asset: &Asset,
+        preferred: ProcId,
+        created_for: Option<Requester>,
+    ) {
+        let Some((created, peers, group)) = self.cluster.home_of(asset) else { return };
+        let own = self.streams.group_of(asset);
+        let action = match self.streams.created(asset) {
+            None => Fate::Stays,
+            Some(own_time) if own_time != created => Fate::Goes,
+            Some(_) => self.cluster.fate(peers, group, own),
+        };
+        let (group, contacts) = (group.cloned(), peers.iter().map(|peer| peer.0).collect());
+        match (action, asset) {
+            (Fate::Stays, _) => {}
+            (Fate::Goes, (stream, None)) => self.remove_stream(cx, stream, Gone::Moved),
+            (Fate::Goes, (stream, Some(name))) => {
+                self.remove_consumer(cx, &(Arc::clone(stream), Arc::clone(name)), Gone::Moved);
+            }
+            (Fate::Founds(group), _) => {
+                self.streams.found_group(cx, self.cluster.config.me, asset, group);
+            }
+            (Fate::IsAlone, _) => {
+                self.become_unreplicated(cx, asset);
+                return self.reconcile(cx, asset, preferred, created_for);
+            }
+        }
+        self.create_replica(cx, asset, preferred, created_for);
+        if let Some(group) = group {
+            self.with_group(cx, &group, GroupCall::Contacts(contacts));
+        }
+        self.streams.arm_moves(cx, &self.cluster);
+    }
+
+    /// Creates and starts a replica, if this server is to have one and has none.
+    pub(super) fn create_replica(
+        &mut self,
+        cx: &mut Context<'_>,
+        asset: &Asset,
+        preferred: ProcId,
+        created_for: Option<Requester>,
+    ) {
+        if !self.streams.create(cx, &self.cluster, asset, preferred, created_for) {
+            return;
+        }
+        match asset {
+            (stream, None) => self.start_stream(cx, stream),
+            (stream, Some(name)) => {
+                self.start_consumer(cx, &(Arc::clone(stream), Arc::clone(name)), GroupCall::Start);
+            }
+        }
+    }
+
+    /// Adds and starts a consumer that lives in this server's memory only.
+    pub(super) fn host_consumer(&mut self, cx: &mut Context<'_>, hosted: HostedConsumer) {
+        let id = hosted.id();
+        if self.streams.add_consumer(cx, hosted) {
+            self.lead_consumer(cx, &id);
+        }
+    }
+
+    /// Creates and starts the replicas of a restored stream and its consumers, if this server is to have them.
+    pub(super) fn restore_replica(
+        &mut self,
+        cx: &mut Context<'_>,
+        assignment: &Assignment,
+        preferred: ProcId,
+        content: &Backup,
+        requester: &Requester,
+    ) {
+        let me = self.cluster.config.me;
+        let name: Arc<str> = assignment.config.name.as_str().into();
+        let restored = self.streams.restore(cx, me, (assignment, preferred), content, requester);
+        let Some(note) = restored else { return };
+        let (before, consumers) = (cx.because(note), self.streams.consumer_ids(&name));
+        self.start_stream(cx, &name);
+        for id in consumers {
+            self.start_consumer(cx, &id, GroupCall::Start);
+        }
+        cx.because(before);
+    }
+
+    /// Starts all replicas from what is on disk, when the process starts.
+    pub(super) fn restart_replicas(&mut self, cx: &mut Context<'_>) {
+        for name in self.streams.keys().cloned().collect::<Vec<_>>() {
+            let Some(stream) = self.streams.get_mut(&name) else { continue };
+            stream.read_disk(cx);
+            stream.stream.recall_ids(self.cluster.wall(cx.now()));
+            let (on_disk, storage) = (stream.is_on_disk(), stream.stream.config().storage);
+            let consumers = stream.consumers.values();
+            let consumers: Vec<_> =
+                consumers.map(|one| (one.id(), one.is_on_disk(storage))).collect();
+            if let Some((group, _)) = &stream.group {
+                let group = Arc::clone(group);
+                self.with_group(cx, &group, GroupCall::Restart { on_disk });
+                self.offer_direct(cx, &name);
+            } else {
+                self.lead_stream(cx, &name);
+            }
+            self.arm_expiry(cx, &name);
+            for (id, on_disk) in consumers {
+                self.start_consumer(cx, &id, GroupCall::Restart { on_disk });
+            }
+        }
+    }
+
+    /// Starts the new replica of a stream: as a member of its group, or as its leader if it has none.
+    fn start_stream(&mut self, cx: &mut Context<'_>, name: &Arc<str>) {
+        if let Some(group) = self.streams.group_name(&(Arc::clone(name), None)) {
+            self.offer_direct(cx, name);
+            self.with_group(cx, &group, GroupCall::Start);
+        } else {
+            self.lead_stream(cx, name);
+        }
+        self.arm_expiry(cx, name);
+    }
+
+    /// Starts the replica of a consumer: with this call to its group, or as its leader if it has none.
+    fn start_consumer(&mut self, cx: &mut Context<'_>, id: &ConsumerId, start: GroupCall) {
+        match self.streams.group_name(&(Arc::clone(&id.0), Some(Arc::clone(&id.1)))) {
+            Some(group) => self.with_group(cx, &group, start),
+            None => self.lead_consumer(cx, id),
+        }
+    }
+
+    /// Ends the group of the only replica left, which leads from now on.
+    fn become_unreplicated(&mut self, cx: &mut Context<'_>, asset: &Asset) {
+        if let Some(group) = self.streams.group_name(asset) {
+            self.with_group(cx, &group, GroupCall::Conclude);
+        }
+        self.streams.leave_group(cx, asset);
+        match asset {
+            (stream, name) if self.streams.leads(stream, name.as_deref()) => {}
+            (stream, None) => self.lead_stream(cx, stream),
+            (stream, Some(name)) => self.lead_consumer(cx, &(Arc::clone(stream), Arc::clone(name))),
+        }
+    }
+
+    /// Applies a new configuration to the replica of a stream.
+    pub(super) fn reconfigure_stream(
+        &mut self,
+        cx: &mut Context<'_>,
+        name: &Arc<str>,
+        config: &Arc<StreamConfig>,
+    ) {
+        let Some(stream) = self.streams.get_mut(name) else { return };
+        let retentions = (stream.stream.config().retention, config.retention);
+        let mut effects = Effects::new();
+        stream.reconfigure(cx, &self.cluster, config, &mut effects);
+        let subscriptions = stream.leading.then(|| stream.subscribe());
+        self.run(cx, effects);
+        if let Some(changes) = subscriptions {
+            if retentions == (Retention::Limits, Retention::Interest) {
+                self.with_led_stream(cx, name, |led, cx, cluster, effects| {
+                    led.sweep_for_interest(cx.now(), cluster, effects);
+                });
+            }
+            self.change_interest(cx, changes);
+            self.start_sourcings(cx, name);
+        }
+        self.offer_direct(cx, name);
+        // Messages that the new configuration lets expire are gone before anybody hears of the change.
+        self.with_stream(cx, name, |stream, cx, cluster, effects| {
+            stream.expire_at_once(cx, cluster, effects);
+        });
+    }
+
+    /// Applies a configuration to the replica of a consumer, if it has another one.
+    pub(super) fn adopt_config(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: &ConsumerId,
+        config: &Arc<ConsumerConfig>,
+    ) {
+        if self.streams.consumer(id).is_some_and(|local| local.hosted.consumer.config() != config) {
+            self.reconfigure_consumer(cx, id, config, None);
+        }
+    }
+
+    /// Applies a new configuration to the replica of a consumer. If it is led here, answers the request.
+    pub(super) fn reconfigure_consumer(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: &ConsumerId,
+        config: &Arc<ConsumerConfig>,
+        requester: Option<&Requester>,
+    ) {
+        let Some(mut local) = self.streams.consumer(id) else { return };
+        let (leading, old) = (local.hosted.leading, local.hosted.consumer.config());
+        let has_other_filters = !same_filters(old, config);
+        let note = (old != config).then(|| local.hosted.note(ConsumerNote::Updated));
+        let floor = local.hosted.consumer.ack_floor().sseq;
+        let (info, out) = local
+            .call(cx, &self.cluster, |consumer, cx| consumer.reconfigure(cx, Arc::clone(config)));
+        let mut effects = Effects::new();
+        if let Some(requester) = requester.filter(|_| leading) {
+            effects.push(local.hosted.answer_created(cx.now(), &self.cluster, info, requester));
+        }
+        effects.push(Effect::Outputs(id.clone(), out));
+        let subscriptions = leading.then(|| local.hosted.subscribe(&self.cluster));
+        self.caused_by(cx, note, |server, cx| {
+            server.run(cx, effects);
+            if let Some(changes) = subscriptions {
+                server.change_interest(cx, changes);
+                server.notify_interest(cx, id);
+            }
+            if has_other_filters {
+                server.with_led_stream(cx, &id.0, |led, cx, cluster, effects| {
+                    led.sweep_unwanted(cx, cluster, floor, effects);
+                });
+            }
+        });
+    }
+
+    /// Removes the replica of a stream, after those of its consumers.
+    pub(super) fn remove_stream(&mut self, cx: &mut Context<'_>, name: &Arc<str>, gone: Gone) {
+        for id in self.streams.consumer_ids(name) {
+            self.remove_consumer(cx, &id, gone);
+        }
+        let Some(mut hosted) = self.streams.remove(name) else { return };
+        let mut effects = Effects::new();
+        hosted.end(cx, gone == Gone::Deleted, &mut effects);
+        self.run(cx, effects);
+        let stream = Arc::clone(name);
+        cx.note(match gone {
+            Gone::Deleted => Note::StreamDeleted { stream },
+            Gone::Moved => Note::CopyRemoved { stream },
+        });
+    }
+
+    /// Removes the replica of a consumer. One that is deleted answers its waiting requests first.
+    pub(super) fn remove_consumer(&mut self, cx: &mut Context<'_>, id: &ConsumerId, gone: Gone) {
+        if gone == Gone::Deleted {
+            self.call_consumer(cx, id, |consumer, cx| consumer.deleted(cx));
+        }
+        let Some(mut hosted) = self.streams.take_consumer(cx, id) else { return };
+        let changes = hosted.unlead(cx);
+        self.change_interest(cx, changes);
+        cx.note(hosted.note(match gone {
+            Gone::Deleted => ConsumerNote::Deleted,
+            Gone::Moved => ConsumerNote::CopyRemoved,
+        }));
+    }
+}
