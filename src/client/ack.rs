@@ -1,10 +1,13 @@
 //! The answers of a client to a message from a consumer.
 
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
 use crate::kernel::Span;
-use crate::nats::json::tagged;
 
 /// A client's answer to a message from a consumer.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(tag = "answer", rename_all = "snake_case")]
 pub enum Answer {
     /// `+ACK`: the message is processed.
     #[default]
@@ -12,21 +15,17 @@ pub enum Answer {
     /// `-NAK`: negatively acknowledged; deliver it again.
     Nak {
         /// The least time until the redelivery.
+        #[serde(skip_serializing_if = "Option::is_none")]
         delay: Option<Span>,
     },
     /// `+TERM`: never deliver it again, although it is not processed.
     Term {
         /// The reason, for the advisory.
+        #[serde(skip_serializing_if = "Option::is_none")]
         reason: Option<String>,
     },
     /// `+WPI`: work is in progress; the ack wait starts again.
     InProgress,
-}
-
-tagged! {
-    Answer, "answer";
-    "ack" Ack, "nak" Nak { delay omitempty }, "term" Term { reason omitempty },
-    "in_progress" InProgress,
 }
 
 impl Answer {
@@ -35,7 +34,10 @@ impl Answer {
         match self {
             Self::Ack => "+ACK".to_owned(),
             Self::Nak { delay: None } => "-NAK".to_owned(),
-            Self::Nak { delay: Some(delay) } => format!("-NAK {{\"delay\": {}}}", delay.as_nanos()),
+            Self::Nak { delay: Some(delay) } => {
+                // The libraries write a space after the colon.
+                format!("-NAK {}", json!({ "delay": delay })).replace(':', ": ")
+            }
             Self::Term { reason: None } => "+TERM".to_owned(),
             Self::Term { reason: Some(reason) } => format!("+TERM {reason}"),
             Self::InProgress => "+WPI".to_owned(),

@@ -1,21 +1,24 @@
 //! The operations of a client, as plain data, so that a call can be kept in the input log.
 
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::kernel::{Digest, Fold, Span};
 use crate::nats::Message;
-use crate::nats::json::{self, tagged};
+use crate::nats::go_json::is_default;
 
 use super::{Answer, ConsumerDraft, Deliver, Draft, OpId, ReadOptions, Upload, kv, object};
 
 /// A call: one operation of a client, from the first byte it sends to its last answer.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(tag = "call", rename_all = "snake_case")]
 pub enum Call {
     /// Publish without waiting for anything.
     Publish {
         /// The message.
         message: Draft,
         /// The number of messages. In subject, headers and text `{{Count}}` becomes 1, 2, 3 …
+        #[serde(default = "one")]
         count: u32,
     },
     /// Publish to a stream: wait for its acknowledgement, and retry where that is safe.
@@ -23,8 +26,10 @@ pub enum Call {
         /// The message.
         message: Draft,
         /// The number of messages, each sent after the previous one is acknowledged.
+        #[serde(default = "one")]
         count: u32,
         /// The number of retries after "no responders" before giving up (Go's client: 2, 250 ms apart).
+        #[serde(default = "default_retries")]
         retries: u32,
     },
     /// Publish several messages to a stream at once, and wait until all are acknowledged.
@@ -32,11 +37,14 @@ pub enum Call {
         /// The message.
         message: Draft,
         /// The number of messages.
+        #[serde(default = "one")]
         count: u32,
         /// The value of `{{Count}}` in the first message.
+        #[serde(default = "one")]
         from: u32,
         /// True if they are one atomic batch, which is stored completely or not at all and has one
         /// acknowledgement.
+        #[serde(default)]
         atomic: bool,
     },
     /// Publish and wait for replies.
@@ -46,6 +54,7 @@ pub enum Call {
         /// The time to wait.
         timeout: Span,
         /// The number of replies to wait for.
+        #[serde(default = "one")]
         replies: u32,
     },
     /// A call to the JetStream API: a request whose answer is JSON.
@@ -53,6 +62,7 @@ pub enum Call {
         /// The subject, `$JS.API.…`.
         subject: String,
         /// The body; may be empty.
+        #[serde(default)]
         body: String,
     },
     /// Subscribe and receive until the subscription ends.
@@ -83,20 +93,28 @@ pub enum Call {
         /// The consumer.
         consumer: String,
         /// The number of messages to ask for.
+        #[serde(default = "one")]
         batch: u32,
         /// The time to wait for them; `None`: until they arrive (but see `no_wait`).
+        #[serde(skip_serializing_if = "Option::is_none")]
         expires: Option<Span>,
         /// True to take only the messages available now.
+        #[serde(default)]
         no_wait: bool,
         /// The interval of the server's heartbeats; at most half of `expires`.
+        #[serde(skip_serializing_if = "Option::is_none")]
         heartbeat: Option<Span>,
         /// The most bytes to ask for.
+        #[serde(skip_serializing_if = "Option::is_none")]
         max_bytes: Option<u64>,
         /// The stream's JetStream domain, if it must be named to reach the stream.
+        #[serde(skip_serializing_if = "Option::is_none")]
         domain: Option<String>,
         /// More fields of the request, unchanged: `group`, `min_pending`, `id`, `priority` …
+        #[serde(default, skip_serializing_if = "Map::is_empty")]
         more: Map<String, Value>,
         /// The answer to each message as soon as it arrives; `None`: no answer yet (see [`Call::Answer`]).
+        #[serde(skip_serializing_if = "Option::is_none")]
         answer: Option<Answer>,
     },
     /// Receive from a consumer until the subscription ends: subscribe to a push consumer's deliver subject
@@ -105,19 +123,26 @@ pub enum Call {
         /// The stream.
         stream: String,
         /// The consumer; `None`: create an ephemeral one, which ends with the subscription.
+        #[serde(skip_serializing_if = "Option::is_none")]
         consumer: Option<String>,
         /// The push consumer to create if it does not exist.
+        #[serde(skip_serializing_if = "Option::is_none")]
         create: Option<Box<ConsumerDraft>>,
         /// The queue group to create the consumer for.
+        #[serde(skip_serializing_if = "Option::is_none")]
         queue: Option<String>,
         /// The answer to each message as soon as it arrives; `None`: no answer yet.
+        #[serde(skip_serializing_if = "Option::is_none")]
         answer: Option<Answer>,
         /// The stream's JetStream domain, if it must be named to reach the stream.
+        #[serde(skip_serializing_if = "Option::is_none")]
         domain: Option<String>,
         /// For a pull consumer: the most messages to have requested at once. More are requested when half of
         /// them have arrived.
+        #[serde(default = "default_batch")]
         batch: u32,
         /// The number of messages after which it ends by itself.
+        #[serde(skip_serializing_if = "Option::is_none")]
         max: Option<u64>,
     },
     /// Read a stream in order, without acknowledgements: the library creates an ordered consumer (push or
@@ -126,16 +151,22 @@ pub enum Call {
         /// The stream.
         stream: String,
         /// Only messages on these subjects; all if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
         filters: Vec<String>,
         /// The position to start at.
+        #[serde(default)]
         deliver: Deliver,
         /// True to use a pull consumer, as newer libraries do, instead of a push consumer.
+        #[serde(default, skip_serializing_if = "is_default")]
         pull: bool,
         /// The details, if it must read exactly as one of the libraries reads a bucket.
+        #[serde(skip_serializing_if = "Option::is_none")]
         how: Option<Box<ReadOptions>>,
         /// The stream's JetStream domain, if it must be named to reach the stream.
+        #[serde(skip_serializing_if = "Option::is_none")]
         domain: Option<String>,
         /// The number of messages after which it ends by itself.
+        #[serde(skip_serializing_if = "Option::is_none")]
         max: Option<u64>,
     },
     /// Back up a stream: the client keeps the backup, so that it can restore it later.
@@ -145,12 +176,16 @@ pub enum Call {
         /// The name to keep the backup under: a directory, for the real CLI.
         directory: String,
         /// True to include the stream's consumers.
+        #[serde(default = "yes")]
         consumers: bool,
         /// The size of a chunk in bytes; `None`: 128 KiB.
+        #[serde(skip_serializing_if = "Option::is_none")]
         chunk: Option<u64>,
         /// The most bytes that the server may send before they are acknowledged; `None`: the server decides.
+        #[serde(skip_serializing_if = "Option::is_none")]
         window: Option<u64>,
         /// The stream's JetStream domain, if it must be named to reach the stream.
+        #[serde(skip_serializing_if = "Option::is_none")]
         domain: Option<String>,
     },
     /// Restore a stream that this client has backed up.
@@ -158,8 +193,10 @@ pub enum Call {
         /// The name the backup is kept under.
         directory: String,
         /// The fields of the stream's configuration to change.
+        #[serde(default, skip_serializing_if = "Map::is_empty")]
         change: Map<String, Value>,
         /// The JetStream domain to restore it in, if it must be named.
+        #[serde(skip_serializing_if = "Option::is_none")]
         domain: Option<String>,
     },
     /// An operation on a key-value bucket: several steps, each a call of its own.
@@ -173,10 +210,13 @@ pub enum Call {
         /// The operation that received the message.
         op: OpId,
         /// The message's number in that operation, counted from 1; `None`: the last one.
+        #[serde(skip_serializing_if = "Option::is_none")]
         message: Option<u64>,
         /// The answer.
+        #[serde(default)]
         answer: Answer,
         /// True to wait until the server confirms the answer ("double ack").
+        #[serde(default)]
         wait: bool,
     },
     /// Wait until the server has processed everything sent before: a `PING` and its `PONG`.
@@ -189,44 +229,27 @@ pub enum Call {
     },
 }
 
-tagged! {
-    Call, "call";
-    "publish" Publish { message required, count = 1 },
-    "js_publish" JsPublish { message required, count = 1, retries = 2 },
-    "js_publish_all" JsPublishAll { message required, count = 1, from = 1, atomic },
-    "request" Request { message required, timeout required, replies = 1 },
-    "api" Api { subject required, body },
-    "subscribe" Subscribe { subject required, queue, max },
-    "reply" Reply { subject required, queue, body, max },
-    "next" Next {
-        stream required, consumer required, batch = 1, expires omitempty, no_wait,
-        heartbeat omitempty, max_bytes omitempty, domain omitempty, more omitempty, answer omitempty
-    },
-    "consume" Consume {
-        stream required, consumer omitempty, create omitempty, queue omitempty, answer omitempty,
-        domain omitempty, batch = 100, max omitempty
-    },
-    "ordered" Ordered {
-        stream required, filters omitempty, deliver, pull omitempty, how omitempty,
-        domain omitempty, max omitempty
-    },
-    "kv" Kv(op),
-    "backup" Backup {
-        stream required, directory required, consumers = true, chunk omitempty, window omitempty,
-        domain omitempty
-    },
-    "restore" Restore { directory required, change omitempty, domain omitempty },
-    "object" Object(op),
-    "upload" Upload(upload),
-    "answer" Answer { op required, message omitempty, answer, wait },
-    "flush" Flush,
-    "cancel" Cancel { op required },
+fn one<T: From<u8>>() -> T {
+    T::from(1)
+}
+
+const fn yes() -> bool {
+    true
+}
+
+const fn default_retries() -> u32 {
+    2
+}
+
+const fn default_batch() -> u32 {
+    100
 }
 
 impl Fold for Call {
     fn fold(&self, digest: &mut Digest) {
-        // Every call is a small structure; its JSON distinguishes any two.
-        digest.bytes(json::text(self).as_bytes());
+        // Every call is a small structure; its JSON distinguishes any two. Links hold digests, so the order
+        // of the fields and which of them are left out must not change.
+        digest.bytes(serde_json::to_string(self).unwrap_or_default().as_bytes());
     }
 }
 

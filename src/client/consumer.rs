@@ -1,13 +1,14 @@
 //! The configuration of consumers, as far as applications choose it, and the requests to
 //! `$JS.API.CONSUMER.CREATE` that libraries make from it.
 
-use serde_json::{Map, Value};
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
 
 use crate::kernel::Span;
-use crate::nats::json::{self, FromJson, Json, ToJson, Writer, as_json, word};
 
 /// The position at which a consumer starts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Deliver {
     /// The first message.
     #[default]
@@ -19,6 +20,7 @@ pub enum Deliver {
     /// The last message of every subject.
     LastPerSubject,
     /// This stream sequence.
+    #[serde(untagged)]
     Sequence(u64),
 }
 
@@ -38,49 +40,33 @@ impl Deliver {
     }
 }
 
-impl FromJson for Deliver {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        if let Some(seq) = from.value.as_u64() {
-            return Ok(Self::Sequence(seq));
-        }
-        word(from, Self::WORDS, "")
-    }
-}
-
-impl ToJson for Deliver {
-    fn write(&self, to: &mut Writer) {
-        match self {
-            Self::Sequence(seq) => seq.write(to),
-            other => to.string(other.policy()),
-        }
-    }
-}
-
 /// A consumer to create if there is none with its name. Missing fields get the server's defaults.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct ConsumerDraft {
     /// Only messages on these subjects; all if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub filters: Vec<String>,
     /// The position to start at.
     pub deliver: Deliver,
     /// The time without an acknowledgement after which a message is redelivered (server: 30 s).
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub ack_wait: Option<Span>,
     /// The delays before the second, third … delivery, instead of the ack wait.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub backoff: Vec<Span>,
     /// The most deliveries of a message (server: unlimited).
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub max_deliver: Option<u32>,
     /// The most unacknowledged messages at once (server: 1000).
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub max_ack_pending: Option<u32>,
     /// The time without interest after which the consumer is deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub inactive_threshold: Option<Span>,
     /// The interval of a push consumer's heartbeats while it has nothing to deliver.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub idle_heartbeat: Option<Span>,
-}
-
-as_json! {
-    strict ConsumerDraft;
-    filters omitempty, deliver, ack_wait omitempty, backoff omitempty, max_deliver omitempty,
-    max_ack_pending omitempty, inactive_threshold omitempty, idle_heartbeat omitempty,
 }
 
 impl ConsumerDraft {
@@ -98,7 +84,7 @@ impl ConsumerDraft {
         match self.filters.as_slice() {
             [] => {}
             [filter] => set("filter_subject", Value::from(filter.as_str())),
-            filters => set("filter_subjects", json::to_value(&filters)),
+            filters => set("filter_subjects", json!(filters)),
         }
         let spans = [
             ("ack_wait", self.ack_wait),
@@ -111,7 +97,7 @@ impl ConsumerDraft {
             }
         }
         if !self.backoff.is_empty() {
-            set("backoff", json::to_value(&self.backoff));
+            set("backoff", json!(self.backoff));
         }
         for (name, number) in
             [("max_deliver", self.max_deliver), ("max_ack_pending", self.max_ack_pending)]
@@ -195,11 +181,8 @@ impl ConsumerDraft {
 
     fn request(subject: String, stream: &str, config: Map<String, Value>) -> (String, String) {
         // Create, don't update: the second client with another configuration gets an error.
-        let mut body = Map::new();
-        body.insert("stream_name".to_owned(), Value::from(stream));
-        body.insert("config".to_owned(), Value::Object(config));
-        body.insert("action".to_owned(), Value::from("create"));
-        (subject, json::text(&body))
+        let body = json!({ "stream_name": stream, "config": config, "action": "create" });
+        (subject, body.to_string())
     }
 }
 
@@ -226,7 +209,7 @@ mod tests {
         };
         let (subject, body) = draft.pull("TASKS", "workers");
         assert_eq!(subject, "$JS.API.CONSUMER.CREATE.TASKS.workers.tasks.>");
-        let body = json::parse(body.as_bytes()).expect("JSON");
+        let body = serde_json::from_str::<Value>(&body).expect("JSON");
         assert_eq!(
             body,
             json!({"stream_name": "TASKS", "action": "create", "config": {
@@ -244,8 +227,8 @@ mod tests {
             ("\"last_per_subject\"", Deliver::LastPerSubject),
             ("7", Deliver::Sequence(7)),
         ] {
-            assert_eq!(json::read::<Deliver>(text.as_bytes()).expect("readable"), deliver);
-            assert_eq!(json::text(&deliver), text);
+            assert_eq!(serde_json::from_str::<Deliver>(text).expect("readable"), deliver);
+            assert_eq!(serde_json::to_string(&deliver).unwrap(), text);
         }
     }
 }

@@ -1,44 +1,31 @@
 //! Messages for a client to send, and the numbers of its operations.
 
-use crate::nats::json::{self, FromJson, Json, ToJson, Writer, as_json};
+use serde::{Deserialize, Serialize};
+
 use crate::nats::{Headers, Message, Subject};
 
 /// The most messages that one call may publish or ask for, so that a typo does not freeze the simulation.
 pub(super) const MAX_COUNT: u32 = 10_000;
 
 /// A message to send.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Draft {
     /// Its subject.
     pub subject: String,
     /// Its reply subject.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub reply: Option<String>,
     /// Its headers, in order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub headers: Vec<(String, String)>,
     /// Its payload, as text.
+    #[serde(default)]
     pub text: String,
 }
 
-as_json! {
-    lenient Draft;
-    subject required, reply omitempty, headers omitempty, text,
-}
-
 /// The id of a client's operation, numbered from 1 in the order of the calls.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize)]
 pub struct OpId(pub u64);
-
-impl ToJson for OpId {
-    fn write(&self, to: &mut Writer) {
-        self.0.write(to);
-    }
-}
-
-impl FromJson for OpId {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        u64::read(from).map(Self)
-    }
-}
 
 impl Draft {
     /// Returns the message, with `{{Count}}` replaced by `n`.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::{Map, Value};
 
 use crate::kernel::Span;
-use crate::nats::{Message, NO_RESPONDERS, json};
+use crate::nats::{Message, NO_RESPONDERS};
 
 use super::connection::new_inbox;
 use super::open_op::{Next, OpenOp};
@@ -41,7 +41,7 @@ impl PullRequest<'_> {
             body.insert("no_wait".to_owned(), Value::from(true));
         }
         let subject = format!("$JS.API.CONSUMER.MSG.NEXT.{stream}.{consumer}");
-        Message::new(subject, json::text(&body))
+        Message::new(subject, Value::from(body).to_string())
     }
 }
 

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use serde_json::Value;
 
 use crate::nats::api::{ApiError, SnapshotRequest, to_json_text};
-use crate::nats::{Message, Subject, json};
+use crate::nats::{Message, Subject};
 
 use super::connection::new_inbox;
 use super::open_op::{Next, OpenOp};
@@ -31,7 +31,7 @@ pub struct BackupFiles {
 impl BackupFiles {
     /// Returns the name of the stream.
     pub fn stream(&self) -> String {
-        let info = json::parse(&self.info).unwrap_or_default();
+        let info = serde_json::from_slice::<Value>(&self.info).unwrap_or_default();
         info["config"]["name"].as_str().unwrap_or_default().to_owned()
     }
 
@@ -102,7 +102,7 @@ impl Transfer {
             return Next::Wait;
         }
         if self.begun.is_none() {
-            let answer = json::parse(&message.payload).unwrap_or_default();
+            let answer = serde_json::from_slice::<Value>(&message.payload).unwrap_or_default();
             self.to = answer.get("deliver_subject").and_then(Value::as_str).map(Into::into);
             self.begun = Some(message);
         } else if self.ended {
@@ -149,7 +149,7 @@ fn restore_request(
     info: &[u8],
     change: &serde_json::Map<String, Value>,
 ) -> Option<(String, String)> {
-    let mut info = json::parse(info).ok()?;
+    let mut info = serde_json::from_slice::<Value>(info).ok()?;
     let config = info.get_mut("config")?.as_object_mut()?;
     for (field, value) in change {
         config.insert(field.clone(), value.clone());
@@ -159,5 +159,5 @@ fn restore_request(
     for part in ["config", "state"] {
         body.insert(part.to_owned(), info.get(part).cloned().unwrap_or_default());
     }
-    Some((name, json::text(&body)))
+    Some((name, Value::from(body).to_string()))
 }

@@ -1,12 +1,16 @@
 //! Content that is published to a stream in chunks.
 
+use serde::{Deserialize, Serialize};
+
 use crate::nats::Message;
+use crate::nats::go_json::is_default;
 
 use super::draft::{Draft, MAX_COUNT};
 use super::object::{Content, MAX_SIZE};
 
 /// Content to publish in chunks.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Upload {
     /// The subject of every chunk.
     pub subject: String,
@@ -15,14 +19,11 @@ pub struct Upload {
     /// The size of a chunk in bytes; the last one may be smaller.
     pub piece: u32,
     /// The message to publish after the last chunk.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub then: Option<Draft>,
     /// True to publish everything without waiting for acknowledgements in between.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub at_once: bool,
-}
-
-crate::nats::json::as_json! {
-    strict Upload;
-    subject required, content required, piece required, then omitempty, at_once omitempty,
 }
 
 impl Upload {

@@ -2,7 +2,6 @@
 //! from outside ([`crate::world::Role::Wire`]).
 
 use crate::kernel::{LinkSpec, ProcState, Span};
-use crate::nats::json::FromJson;
 use crate::nats::protocol::{ClientOp, ConnectOptions};
 use crate::nats::{Headers, Message};
 use crate::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, STOP};
@@ -184,7 +183,8 @@ impl Run {
                 {
                     options[key] = value.clone();
                 }
-                ConnectOptions::from_json(&options).map_err(|error| error.to_string())?
+                serde_json::from_value::<ConnectOptions>(options)
+                    .map_err(|error| error.to_string())?
             };
             self.talk.say(&name, &ClientOp::Connect(Box::new(options)))?;
             self.talk.flush(&name)?;

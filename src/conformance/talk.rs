@@ -5,10 +5,9 @@ use std::collections::{BTreeMap, VecDeque};
 use crate::kernel::{ProcState, Span};
 use crate::nats::Message;
 use crate::nats::codec::{write_client_op, write_server_op};
-use crate::nats::json::to_value;
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::world::{Input, World};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// A subscription of a case, and its messages with the order of their arrival.
 pub(super) struct Sub {
@@ -69,7 +68,7 @@ impl Talk {
                     continue;
                 }
                 match op {
-                    ServerOp::Info(info) => conn.info = to_value(&info),
+                    ServerOp::Info(info) => conn.info = json!(info),
                     ServerOp::Pong => conn.pongs += 1,
                     ServerOp::Err(text) => conn.errors.push_back(text.to_string()),
                     ServerOp::Msg { sid, message } => {

@@ -4,13 +4,19 @@
 //! machine.
 
 use jiff::civil::DateTime;
+use serde::Serialize;
 
 use crate::kernel::{Ratio, Span, Time};
-pub(crate) use crate::nats::json::pretty as pretty_json;
+use crate::nats::go_json::to_json_pretty;
 use crate::nats::time::{go_duration, utc};
 
 const MILLI: u64 = 1_000_000;
 const SECOND: u64 = 1_000_000_000;
+
+/// Returns the lines of a value as JSON, indented as by the CLI.
+pub(crate) fn pretty_json(value: &impl Serialize) -> Vec<String> {
+    to_json_pretty(value).lines().map(str::to_owned).collect()
+}
 
 /// Formats a whole number with commas between the thousands: `1,234,567`.
 pub(crate) fn comma(value: i128) -> String {

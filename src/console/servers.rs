@@ -10,7 +10,7 @@ use super::line::Line;
 use super::plan::Invocation;
 use super::suggest::nearest;
 use super::table::Table;
-use crate::nats::api::{SERVER_VERSION, to_json_text};
+use crate::nats::api::SERVER_VERSION;
 
 pub(super) const NO_RESULTS: &str = "no results received, ensure the account used has system privileges and appropriate permissions";
 
@@ -21,8 +21,7 @@ pub(super) fn ls(line: &Invocation, facts: &Facts) -> Vec<Line> {
     let mut lines = Vec::new();
     if line.on("json") {
         let names: Vec<&str> = answering.iter().map(|server| server.name.as_str()).collect();
-        lines
-            .extend(super::format::pretty_json(&to_json_text(&names)).into_iter().map(Line::plain));
+        lines.extend(super::format::pretty_json(&names).into_iter().map(Line::plain));
         return lines;
     }
     if answering.is_empty() {

@@ -2,13 +2,12 @@
 //! show its topology; no client sends anything.
 
 use crate::kernel::{Link, LinkSpec, ProcId, ProcState, Ratio};
-use crate::nats::json;
 use crate::nats::time::go_duration;
 use crate::world::{Input, Shape, Topology, World};
 
 use super::change::Change;
 use super::echo::echo;
-use super::format::{ibytes, pretty_json};
+use super::format::ibytes;
 use super::line::Line;
 use super::plan::{Invocation, Verb};
 use super::table::Table;
@@ -39,8 +38,8 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
     let shown = |lines| Some(CommandResult::fine(lines));
     match (line.verb, line.arg(0)) {
         (Verb::Topology, Some("show")) => {
-            let text = json::text(world.topology());
-            return shown(pretty_json(&text).into_iter().map(Line::plain).collect());
+            let text = serde_json::to_string_pretty(world.topology()).unwrap_or_default();
+            return shown(text.lines().map(Line::plain).collect());
         }
         (Verb::Topology, Some("hub")) => return Some(begin(Shape::Hub, line.arg(1))),
         (Verb::Topology, Some("chain")) => return Some(begin(Shape::Chain, line.arg(1))),
@@ -118,7 +117,7 @@ fn topology(world: &World) -> Vec<Line> {
         let Some(spec) = world.client_spec(process) else { continue };
         table.row(vec![
             world.name(process).into(),
-            json::text(&spec.acts_as()).trim_matches('"').into(),
+            spec.acts_as().to_string().into(),
             spec.cluster.as_str().into(),
             word(state).into(),
             client.connection().connected_to().map_or("", |server| world.name(server)).into(),

@@ -7,18 +7,23 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use serde::{Deserialize, Serialize};
+
 use super::{ConnId, Digest, EventId, Fold, Port, ProcId, ProcessTypes, Ratio, Rng, Span, Time};
 
 /// The properties of a link, the same in both directions.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkSpec {
     /// The time a packet takes.
     pub latency: Span,
     /// The greatest extra latency; drawn evenly for each frame.
+    #[serde(default)]
     pub jitter: Span,
     /// The probability that a packet is lost and must be sent again.
+    #[serde(default)]
     pub loss: Ratio,
     /// The bandwidth in bytes per second; 0 for no limit.
+    #[serde(default)]
     pub bandwidth: u64,
 }
 

@@ -6,15 +6,23 @@
 //! Every component gets its own generator by [`Rng::fork`], so that one more draw in one component
 //! does not shift the draws of another.
 
+use serde::{Deserialize, Serialize};
+
 use super::Span;
 
 /// A probability as a ratio of whole numbers: `numerator` out of `denominator`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Ratio {
     /// The number of times it happens …
     pub numerator: u32,
     /// … out of this many. Zero means "never".
     pub denominator: u32,
+}
+
+impl Default for Ratio {
+    fn default() -> Self {
+        Self::ZERO
+    }
 }
 
 impl Ratio {

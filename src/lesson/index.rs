@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::nats::api::{Retention, StreamConfig};
-use crate::nats::json::{self, as_json};
 use crate::world::{StreamView, TopologyError, World};
 
 use super::{Lesson, check};
@@ -16,7 +17,8 @@ const CELLS: u64 = 9;
 const TAPES: usize = 3;
 
 /// A lesson in the list, as described by the front matter of its file.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Entry {
     /// Its file, in the same folder.
     pub file: String,
@@ -32,18 +34,12 @@ pub struct Entry {
     pub tapes: Vec<String>,
 }
 
-as_json! {
-    strict Entry;
-    file required, title required, summary required, order required, minutes required,
-    tapes required,
-}
-
 /// Parses the list.
 ///
 /// # Errors
 /// Why it cannot be read.
 pub fn read(text: &str) -> Result<Vec<Entry>, String> {
-    let mut list: Vec<Entry> = json::read(text.as_bytes()).map_err(|why| why.to_string())?;
+    let mut list: Vec<Entry> = serde_json::from_str(text).map_err(|why| why.to_string())?;
     list.sort_by_key(|entry| entry.order);
     Ok(list)
 }

@@ -9,10 +9,9 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
-use serde_json::Value;
+use serde::{Deserialize, Serialize, Serializer};
 
 use crate::kernel::{LoggedInput, Time};
-use crate::nats::json::{self, FromJson, Json, Object, ToJson, Writer, tuple};
 use crate::world::{Input, Topology, TopologyError, World, scenes};
 
 /// The version of links; this engine also reads the earlier ones, whose digests were computed in another way.
@@ -27,78 +26,51 @@ const LEVEL: u8 = 9;
 const FURTHEST: u64 = 200_000;
 
 /// The content of a link.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Link {
     /// The scene it begins with.
+    #[serde(rename = "s")]
     pub scene: SceneRef,
     /// The inputs, in order.
+    #[serde(rename = "i", default, skip_serializing_if = "Vec::is_empty")]
     inputs: Vec<Given>,
     /// The position that is shown.
+    #[serde(rename = "p")]
     pub position: u64,
     /// The digest of the world there, in hexadecimal; empty if an earlier version computed it.
+    #[serde(rename = "d")]
     digest: String,
     /// The place in the lesson in which it was made, if any.
+    #[serde(rename = "l", skip_serializing_if = "Option::is_none")]
     pub lesson: Option<LessonPlace>,
 }
 
 /// A place in a lesson.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct LessonPlace {
     /// The lesson's file.
     pub file: String,
     /// The number of marks of its log that the reader has passed (see [`super::Playthrough::log`]).
     pub marks: usize,
     /// The position at which the session left the lesson, if it did.
+    #[serde(default)]
     pub left: Option<u64>,
 }
 
-impl ToJson for LessonPlace {
-    fn write(&self, to: &mut Writer) {
-        let to = to.begin().item(&self.file).item(&self.marks);
-        match &self.left {
-            Some(left) => to.item(left).end(),
-            None => to.end(),
-        };
-    }
-}
-
-impl FromJson for LessonPlace {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        let (file, marks, left) = match tuple(from) {
-            Ok([file, marks, left]) => (file, marks, Some(FromJson::from_json(left)?)),
-            Err(_) => {
-                let [file, marks] = tuple(from)?;
-                (file, marks, None)
-            }
-        };
-        Ok(Self { file: FromJson::from_json(file)?, marks: FromJson::from_json(marks)?, left })
-    }
-}
-
-impl FromJson for Link {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        let mut o = Object::of(from)?;
-        let link = Self {
-            scene: o.take("s"),
-            inputs: o.take_or("i", Vec::new()),
-            position: o.take("p"),
-            digest: o.take("d"),
-            lesson: o.take_or("l", None),
-        };
-        o.finish(true)?;
-        Ok(link)
-    }
-}
-
-impl ToJson for Link {
-    fn write(&self, to: &mut Writer) {
-        to.open().field("s", &self.scene).some("i", &self.inputs);
-        to.field("p", &self.position).field("d", &self.digest).some("l", &self.lesson).close();
+impl Serialize for LessonPlace {
+    /// Serializes it as an array, which is shorter; the derived `Deserialize` reads that too.
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.left {
+            Some(left) => (&self.file, self.marks, left).serialize(serializer),
+            None => (&self.file, self.marks).serialize(serializer),
+        }
     }
 }
 
 /// The world in which a session begins.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(untagged)]
 pub enum SceneRef {
     /// One of [`scenes`], by name.
     Named(String),
@@ -112,42 +84,9 @@ impl Default for SceneRef {
     }
 }
 
-impl ToJson for SceneRef {
-    fn write(&self, to: &mut Writer) {
-        match self {
-            Self::Named(name) => name.write(to),
-            Self::Own(topology) => topology.write(to),
-        }
-    }
-}
-
-impl FromJson for SceneRef {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        match from.value {
-            Value::String(name) => Ok(Self::Named(name.clone())),
-            _ => FromJson::read(from).map(Self::Own),
-        }
-    }
-}
-
 /// An input with its position and time in nanoseconds, both relative to the input before.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 struct Given(u64, u64, Input);
-
-impl ToJson for Given {
-    fn write(&self, to: &mut Writer) {
-        let Self(steps, span, input) = self;
-        to.begin().item(steps).item(span).item(input).end();
-    }
-}
-
-impl FromJson for Given {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        let [steps, span, input] = tuple(from)?;
-        let (steps, span) = (FromJson::from_json(steps)?, FromJson::from_json(span)?);
-        Ok(Self(steps, span, FromJson::from_json(input)?))
-    }
-}
 
 /// The reason why a link cannot be opened.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -213,7 +152,7 @@ impl Link {
 
     /// Returns the text of the link, to be put after `#s=`.
     pub fn encode(&self) -> String {
-        let json = json::text(self);
+        let json = serde_json::to_string(self).unwrap_or_default();
         format!("{VERSION}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(json.as_bytes(), LEVEL)))
     }
 
@@ -246,7 +185,7 @@ impl Link {
         let packed = URL_SAFE_NO_PAD.decode(body).map_err(|_| LinkError::Damaged)?;
         let json =
             decompress_to_vec_with_limit(&packed, UNFOLDED).map_err(|_| LinkError::Damaged)?;
-        let mut link: Self = json::read(&json).map_err(|_| LinkError::Damaged)?;
+        let mut link: Self = serde_json::from_slice(&json).map_err(|_| LinkError::Damaged)?;
         if version != VERSION.to_string() {
             link.digest.clear();
         }
@@ -305,7 +244,7 @@ mod tests {
         for n in 0..20 {
             let message = Draft {
                 subject: "orders.new".to_owned(),
-                text: format!("{{\"id\":{n}}}"),
+                text: serde_json::json!({ "id": n }).to_string(),
                 ..Draft::default()
             };
             let call = Call::JsPublish { message, count: 1, retries: 2 };

@@ -6,10 +6,10 @@
 pub mod api;
 pub mod codec;
 mod delivery;
+pub mod go_json;
 mod headers;
 mod id;
 pub mod interest;
-pub mod json;
 mod message;
 pub mod protocol;
 pub mod subject;

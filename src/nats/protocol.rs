@@ -4,8 +4,10 @@
 
 use std::sync::Arc;
 
-use super::json::as_json;
+use serde::{Deserialize, Deserializer, Serialize};
+
 use super::{Message, Subject};
+use crate::nats::go_json::is_default;
 
 /// A subscription's id, chosen by the client and unique on its connection.
 pub type Sid = Arc<str>;
@@ -97,35 +99,48 @@ impl ServerOp {
 
 /// The body of `CONNECT`. [`Default`] has the values the server assumes for absent fields, so a bare
 /// `CONNECT {}` is verbose and pedantic; [`ConnectOptions::client`] has what libraries send.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct ConnectOptions {
     /// True if the server answers every operation with `+OK`.
+    #[serde(deserialize_with = "true_if_null")]
     pub verbose: bool,
     /// True if the server checks publish subjects.
+    #[serde(deserialize_with = "true_if_null")]
     pub pedantic: bool,
     /// A user JWT.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub jwt: Option<String>,
     /// A public NKey.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub nkey: Option<String>,
     /// The signed nonce.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub sig: Option<String>,
     /// A user name.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     /// The user's password.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub pass: Option<String>,
     /// A token.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub auth_token: Option<String>,
     /// True if the client requires TLS.
     pub tls_required: bool,
     /// The connection's name, for people.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// The client library's language.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<String>,
     /// The client library's version.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
     /// 1 if the client understands further `INFO`s; the server allows 0 and 1.
     pub protocol: i32,
     /// True if the connection gets its own messages too.
+    #[serde(deserialize_with = "true_if_null")]
     pub echo: bool,
     /// True if the client understands headers.
     pub headers: bool,
@@ -133,11 +148,9 @@ pub struct ConnectOptions {
     pub no_responders: bool,
 }
 
-as_json! {
-    lenient ConnectOptions;
-    verbose, pedantic, jwt omitempty, nkey omitempty, sig omitempty, user omitempty,
-    pass omitempty, auth_token omitempty, tls_required, name omitempty, lang omitempty,
-    version omitempty, protocol, echo, headers, no_responders,
+/// Deserializes an option that is on by default: in Go, null leaves a field as it is.
+fn true_if_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
+    Ok(Option::deserialize(deserializer)?.unwrap_or(true))
 }
 
 impl Default for ConnectOptions {
@@ -179,7 +192,8 @@ impl ConnectOptions {
 }
 
 /// The body of `INFO`, in nats-server's field order; empty and false options are omitted.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct ServerInfo {
     /// The server's id, new with every start.
     pub server_id: String,
@@ -190,6 +204,7 @@ pub struct ServerInfo {
     /// The protocol version, 1.
     pub proto: u32,
     /// The commit it was built from.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub git_commit: String,
     /// The Go version it was built with.
     pub go: String,
@@ -200,56 +215,64 @@ pub struct ServerInfo {
     /// True if headers are supported.
     pub headers: bool,
     /// True if clients must authenticate.
+    #[serde(skip_serializing_if = "is_default")]
     pub auth_required: bool,
     /// True if clients must use TLS.
+    #[serde(skip_serializing_if = "is_default")]
     pub tls_required: bool,
     /// True if clients must present a certificate.
+    #[serde(skip_serializing_if = "is_default")]
     pub tls_verify: bool,
     /// True if clients may use TLS.
+    #[serde(skip_serializing_if = "is_default")]
     pub tls_available: bool,
     /// The greatest size of headers and payload together, in bytes.
     pub max_payload: usize,
     /// True if JetStream is enabled.
+    #[serde(skip_serializing_if = "is_default")]
     pub jetstream: bool,
     /// The connection's number on this server.
+    #[serde(skip_serializing_if = "is_default")]
     pub client_id: u64,
     /// The client's address as the server sees it.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub client_ip: String,
     /// The nonce that an NKey client must sign.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub nonce: String,
     /// The name of the server's cluster.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
     /// True if the server made up the cluster's name.
+    #[serde(skip_serializing_if = "is_default")]
     pub cluster_dynamic: bool,
     /// The JetStream domain.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
     /// The addresses of the cluster's servers, to which a client may connect as well.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub connect_urls: Vec<String>,
     /// The same for WebSockets.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ws_connect_urls: Vec<String>,
     /// True in lame duck mode: the server will soon close its connections.
+    #[serde(skip_serializing_if = "is_default")]
     pub ldm: bool,
     /// True if this `INFO` answers the client's `CONNECT`.
+    #[serde(skip_serializing_if = "is_default")]
     pub connect_info: bool,
     /// The account the client is in; only with `connect_info`.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub remote_account: Option<String>,
     /// True if that account is the system account.
+    #[serde(skip_serializing_if = "is_default")]
     pub acc_is_sys: bool,
     /// The level of the JetStream API.
+    #[serde(skip_serializing_if = "is_default")]
     pub api_lvl: u64,
     /// The server's public curve key.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub xkey: String,
-}
-
-as_json! {
-    lenient ServerInfo;
-    server_id, server_name, version, proto, git_commit omitempty, go, host, port, headers,
-    auth_required omitempty, tls_required omitempty, tls_verify omitempty,
-    tls_available omitempty, max_payload, jetstream omitempty, client_id omitempty,
-    client_ip omitempty, nonce omitempty, cluster omitempty, cluster_dynamic omitempty,
-    domain omitempty, connect_urls omitempty, ws_connect_urls omitempty, ldm omitempty,
-    connect_info omitempty, remote_account omitempty, acc_is_sys omitempty, api_lvl omitempty,
-    xkey omitempty,
 }
 
 #[cfg(test)]
@@ -258,7 +281,7 @@ mod tests {
 
     #[test]
     fn a_bare_connect_is_verbose_and_pedantic() {
-        let options: ConnectOptions = crate::nats::json::read(b"{}").unwrap();
+        let options: ConnectOptions = crate::nats::go_json::from_slice(b"{}").unwrap();
         assert_eq!(options, ConnectOptions::default());
         assert!(options.verbose && options.pedantic && options.echo);
         assert!(!options.headers && !options.no_responders);
@@ -266,9 +289,10 @@ mod tests {
 
     #[test]
     fn unknown_and_null_options_do_no_harm() {
-        let text = r#"{"verbose":false,"jwt":null,"name":"x","whatever":[1]}"#;
-        let options: ConnectOptions = crate::nats::json::read(text.as_bytes()).unwrap();
+        let text = r#"{"verbose":false,"jwt":null,"echo":null,"name":"x","whatever":[1]}"#;
+        let options: ConnectOptions = crate::nats::go_json::from_slice(text.as_bytes()).unwrap();
         assert_eq!((options.verbose, options.jwt, options.name), (false, None, Some("x".into())));
+        assert!(options.echo);
     }
 
     #[test]
@@ -289,7 +313,7 @@ mod tests {
             ..ServerInfo::default()
         };
         assert_eq!(
-            crate::nats::json::text(&info),
+            serde_json::to_string(&info).unwrap(),
             concat!(
                 r#"{"server_id":"ID","server_name":"n1","version":"2.15.1","proto":1,"#,
                 r#""go":"go1.26","host":"0.0.0.0","port":4222,"headers":true,"#,

@@ -5,7 +5,6 @@ use serde_json::Value as Json;
 use crate::client::{Answer, Call as Made, Client, OpId, OpRecord, Outcome, kv, object};
 use crate::kernel::{ProcId, Time};
 use crate::nats::api::{MsgDeleteRequest, MsgGetRequest};
-use crate::nats::json;
 use crate::nats::time::go_duration;
 use crate::world::World;
 
@@ -164,7 +163,8 @@ fn former(client: &Client, id: OpId, name: &str) -> Option<Json> {
     });
     match asked.map(|(subject, op)| (subject.contains(".INFO."), op.outcome.as_deref()))? {
         (true, Some(Outcome::Replies(replies))) => {
-            let reply = json::parse(&replies.first()?.payload).ok()?;
+            let reply =
+                serde_json::from_slice::<serde_json::Value>(&replies.first()?.payload).ok()?;
             Some(at(&reply, "config").clone()).filter(|config| !config.is_null())
         }
         _ => None,
@@ -235,10 +235,15 @@ fn api(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Code> {
     let tokens: Vec<&str> = endpoint.split('.').collect();
     let body = body.as_bytes();
     match tokens.as_slice() {
-        ["STREAM", "CREATE", _] => Some(stream_of(&json::parse(body).ok()?, None)),
+        ["STREAM", "CREATE", _] => {
+            Some(stream_of(&serde_json::from_slice::<serde_json::Value>(body).ok()?, None))
+        }
         ["STREAM", "UPDATE", name] => changed(client, id, name, body),
         ["STREAM", "INFO", name] => Some(of_stream(&js::INFO, name)),
-        ["STREAM", "PURGE", name] => Some(purge(name, &json::parse(body).unwrap_or_default())),
+        ["STREAM", "PURGE", name] => Some(purge(
+            name,
+            &serde_json::from_slice::<serde_json::Value>(body).unwrap_or_default(),
+        )),
         ["STREAM", "DELETE", name] => Some(of_stream(&js::DELETE, name)),
         ["STREAM", "MSG", "GET", name] => {
             let request = MsgGetRequest::decode(body).ok()?;
@@ -255,13 +260,13 @@ fn api(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Code> {
             Some(message(&js::DELETE_MESSAGE, name, MsgDeleteRequest::decode(body).ok()?.seq))
         }
         ["CONSUMER", "CREATE", name, ..] | ["CONSUMER", "DURABLE", "CREATE", name, _] => {
-            let request = json::parse(body).ok()?;
+            let request = serde_json::from_slice::<serde_json::Value>(body).ok()?;
             let config = at(&request, "config");
             let of = at(config, "durable_name").as_str()?;
             consumer(name, config, former(client, id, &format!(".{name}.{of}")).as_ref())
         }
         ["CONSUMER", "PAUSE", name, of] => {
-            let request = json::parse(body).unwrap_or_default();
+            let request = serde_json::from_slice::<serde_json::Value>(body).unwrap_or_default();
             Some(match at(&request, "pause_until").as_str() {
                 Some(until) => {
                     let until = Some(Value::Text(until.to_owned()));
@@ -279,7 +284,7 @@ fn api(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Code> {
 /// Returns the change of a stream, of a bucket or of a store, if its former configuration is known.
 fn changed(client: &Client, id: OpId, name: &str, body: &[u8]) -> Option<Code> {
     let was = former(client, id, &format!(".{name}"))?;
-    Some(stream_of(&json::parse(body).ok()?, Some(&was)))
+    Some(stream_of(&serde_json::from_slice::<serde_json::Value>(body).ok()?, Some(&was)))
 }
 
 /// Returns the creation or the change of a stream, of a bucket or of a store.
@@ -307,7 +312,9 @@ fn key_value(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
             let config = op.config.clone().unwrap_or_default();
             let body = config.body(&op.bucket, op.act, op.dialect);
             return match op.act {
-                kv::OpKind::Add => Some(stream_of(&json::parse(body.as_bytes()).ok()?, None)),
+                kv::OpKind::Add => {
+                    Some(stream_of(&serde_json::from_str::<serde_json::Value>(&body).ok()?, None))
+                }
                 _ => changed(client, id, &op.stream(), body.as_bytes()),
             };
         }
@@ -360,7 +367,7 @@ fn stored(op: &object::Op) -> Option<Code> {
         object::OpKind::Watch => return in_store(&store::WATCH),
         object::OpKind::Add => {
             let body = op.config.clone().unwrap_or_default().stream(&op.bucket, op.dialect);
-            return Some(stream_of(&json::parse(body.as_bytes()).ok()?, None));
+            return Some(stream_of(&serde_json::from_str::<serde_json::Value>(&body).ok()?, None));
         }
         _ => return None,
     };

@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
-use serde_json::Value as Json;
+use serde_json::{Value as Json, json};
 
 use crate::client::{Call as Made, Draft};
 use crate::jetstream::store::{MessageStore, StoredMessage};
 use crate::kernel::Time;
 use crate::nats::Headers;
-use crate::nats::json::to_value;
 use crate::nats::subject::matches;
 use crate::world::World;
 
@@ -81,13 +80,13 @@ fn earlier(now: &Created, before: Option<Created>) -> Option<Json> {
 
 fn stream_config(world: &World, cluster: &str, name: &str) -> Option<Created> {
     let stream = world.stream(world.cluster_index(cluster)?, name)?.best()?.stream;
-    Some((stream.created(), to_value(&**stream.config())))
+    Some((stream.created(), json!(**stream.config())))
 }
 
 fn consumer_config(world: &World, cluster: &str, stream: &str, name: &str) -> Option<Created> {
     let view = world.consumer(world.cluster_index(cluster)?, stream, name)?;
     let consumer = view.best()?.consumer;
-    Some((consumer.created(), to_value(&**consumer.config())))
+    Some((consumer.created(), json!(**consumer.config())))
 }
 
 fn text(text: &str) -> Value {

@@ -6,8 +6,6 @@
 
 use serde_json::Value as Json;
 
-use crate::nats::json;
-
 use super::layout::folded;
 use super::options::{
     BUCKET, CONSUMER, EXTERNAL, SOURCE, STORE, STREAM, TRANSFORM, Table, UNNAMED, WORDS,
@@ -71,7 +69,7 @@ fn is_chosen(option: &ConfigOption, config: &Json) -> bool {
             !is_empty(value) && value.as_i64() != Some(age.unwrap_or(DUPLICATES).min(DUPLICATES))
         }
         _ if option.is_always_shown => !value.is_null(),
-        _ => !is_empty(value) && json::text(value).trim_matches('"') != option.default,
+        _ => !is_empty(value) && value.to_string().trim_matches('"') != option.default,
     }
 }
 
@@ -168,7 +166,7 @@ pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
                     text
                 }
                 // The server writes this field even if it is empty.
-                _ => shell(&folded(&json::text(json).replace(",\"deliver\":\"\"", ""))),
+                _ => shell(&folded(&json.to_string().replace(",\"deliver\":\"\"", ""))),
             };
             Value::Object(part.1, options(&part.2, json, None), text)
         }

@@ -2,8 +2,6 @@
 
 use serde_json::Value as Json;
 
-use crate::nats::json;
-
 use super::calls::consumer::ACK;
 use super::calls::{ALL, Call};
 use super::code::Code;
@@ -71,7 +69,9 @@ fn answer(method: &str, arguments: &[&str]) -> Option<String> {
     let delay = arguments.first().filter(|_| method == "nak");
     let delay = delay.and_then(|argument| literal(named(argument).1)).filter(Json::is_number);
     Some(match delay {
-        Some(seconds) => format!("answer nak --delay {}s", json::text(&seconds)),
+        Some(seconds) => {
+            format!("answer nak --delay {}s", seconds.to_string())
+        }
         None => format!("answer {word}"),
     })
 }
@@ -167,7 +167,7 @@ fn command(row: &'static Call, own: &[&'static str], arguments: &[&str]) -> Opti
                 values.push((hole, Value::Text(text)));
             }
             (Some(Some(hole)), Some(json)) => {
-                values.push((hole, Value::Text(json::text(&json))));
+                values.push((hole, Value::Text(json.to_string())));
             }
             // The name of a variable.
             (Some(Some(hole)), None) if !value.contains(['=', '"', '\'']) => {
@@ -201,8 +201,8 @@ fn literal(text: &str) -> Option<Json> {
             let (_, word) = text.split_once('.')?;
             Some(Json::String(word.replace("WORK_QUEUE", "WORKQUEUE").to_ascii_lowercase()))
         }
-        _ if text.contains('"') => json::parse(text.as_bytes()).ok(),
-        _ => json::parse(text.replace('\'', "\"").as_bytes()).ok(),
+        _ if text.contains('"') => serde_json::from_str::<serde_json::Value>(text).ok(),
+        _ => serde_json::from_str::<serde_json::Value>(&text.replace('\'', "\"")).ok(),
     }
 }
 

@@ -1,5 +1,7 @@
 //! The code for things that a step creates, changes or leaves as they are, in all languages.
 
+use serde_json::json;
+
 use super::build::{publish, work};
 use super::calls::{ALL, Cells};
 use super::*;
@@ -9,18 +11,17 @@ use crate::nats::api::{
     AckPolicy, ConsumerConfig, DeliverPolicy, External, Moment, Placement, Retention, StreamConfig,
     StreamSource, SubjectTransform,
 };
-use crate::nats::json::to_value;
 
 fn stream(now: &StreamConfig, was: Option<&StreamConfig>) -> Code {
-    build::stream(&to_value(now), was.map(|was| to_value(was)).as_ref())
+    build::stream(&json!(now), was.map(|was| json!(was)).as_ref())
 }
 
 fn holder(name: &str, now: &StreamConfig, was: Option<&StreamConfig>, is_bucket: bool) -> Code {
-    build::holder(name, &to_value(now), was.map(|was| to_value(was)).as_ref(), is_bucket)
+    build::holder(name, &json!(now), was.map(|was| json!(was)).as_ref(), is_bucket)
 }
 
 fn consumer(stream: &str, now: &ConsumerConfig, was: Option<&ConsumerConfig>) -> Code {
-    build::consumer(stream, &to_value(now), was.map(|was| to_value(was)).as_ref()).unwrap()
+    build::consumer(stream, &json!(now), was.map(|was| json!(was)).as_ref()).unwrap()
 }
 
 fn tasks() -> StreamConfig {

@@ -8,7 +8,7 @@ use crate::kernel::ConnId;
 use crate::nats::api::{
     ApiAudit, AuditedClient, ConsumerAdvisory, Publisher, Stamp, StreamAdvisory, TransferAdvisory,
 };
-use crate::nats::{Message, json, nuid};
+use crate::nats::{Message, nuid};
 
 use super::answer::Answered;
 use super::cluster::Cluster;
@@ -84,7 +84,10 @@ impl Cluster {
         effects: &mut Effects,
     ) {
         let reads = matches!(Endpoint::parse(subject), Some(Endpoint::MsgGet(_)));
-        if reads && json::parse(answer).is_ok_and(|answer| answer.get("error").is_none()) {
+        if reads
+            && serde_json::from_slice::<serde_json::Value>(answer)
+                .is_ok_and(|answer| answer.get("error").is_none())
+        {
             return;
         }
         let now = self.wall(cx.now());

@@ -1,6 +1,7 @@
 //! Answers of the API, as bytes for the wire.
 
 use bytes::Bytes;
+use serde::Serialize;
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
 use crate::kernel::{ConnId, ProcId, Time};
@@ -9,7 +10,6 @@ use crate::nats::api::{
     ApiError, ConsumerConfig, ConsumerList, ConsumerNames, ConsumerPaused, ConsumerReset, Moment,
     Response,
 };
-use crate::nats::json::WriteFields;
 use crate::nats::{Headers, Subject};
 
 /// An answer.
@@ -63,13 +63,13 @@ pub(super) fn page<T>(items: Vec<T>, offset: i64, limit: u64) -> (Vec<T>, u64) {
 }
 
 /// Returns a successful answer with this body.
-pub(super) fn answer<T: WriteFields>(endpoint: Endpoint<'_>, body: T) -> Answer {
+pub(super) fn answer<T: Serialize>(endpoint: Endpoint<'_>, body: T) -> Answer {
     Answer::new(endpoint, Response::new(endpoint.kind(), body).to_json(), None)
 }
 
 /// Returns an error answer, with the other fields that this endpoint sends even with an error.
 pub(super) fn refusal(endpoint: Endpoint<'_>, error: ApiError) -> Answer {
-    fn write<T: WriteFields + Default>(endpoint: Endpoint<'_>, error: ApiError) -> Bytes {
+    fn write<T: Serialize + Default>(endpoint: Endpoint<'_>, error: ApiError) -> Bytes {
         Response::<T>::error(endpoint.kind(), error).to_json()
     }
     let err_code = Some(error.err_code);

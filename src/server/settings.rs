@@ -1,12 +1,14 @@
 //! The configuration of a server, as far as the simulation uses it: the keys of a nats-server's
 //! configuration file, with its defaults.
 
+use serde::{Deserialize, Serialize};
+
 use super::MAX_PAYLOAD;
 use crate::kernel::Span;
-use crate::nats::json::as_json;
 
 /// The configuration of one server.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct ServerSettings {
     /// The listen address that it reports.
     pub host: String,
@@ -24,13 +26,9 @@ pub struct ServerSettings {
     pub jetstream: Option<JetStreamSettings>,
 }
 
-as_json! {
-    strict ServerSettings;
-    host, port, max_payload, ping_interval, ping_max, tags, jetstream,
-}
-
 /// The configuration of a server's JetStream.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct JetStreamSettings {
     /// The maximum memory for streams, in bytes.
     pub max_memory: u64,
@@ -43,11 +41,6 @@ pub struct JetStreamSettings {
     pub sync_interval: Span,
     /// The maximum number of consumers for streams without a limit of their own; -1 for no maximum.
     pub default_max_consumers: i64,
-}
-
-as_json! {
-    strict JetStreamSettings;
-    max_memory, max_storage, strict, sync_interval, default_max_consumers,
 }
 
 impl Default for ServerSettings {

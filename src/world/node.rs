@@ -4,7 +4,6 @@ use crate::client::{self, Behaviour, Call, Client, ClientStimulus, Wire};
 use crate::kernel::{
     Context, Digest, Fold, Loss, ProcState, Process, ProcessTypes, Stimulus, Time, Trap,
 };
-use crate::nats::json;
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{self, Condition, Frame, Server, ServerStimulus};
 
@@ -100,7 +99,7 @@ impl Fold for NodeInput {
             Self::Call(call) => call.fold(digest),
             Self::Behave(behaviour) => {
                 // Its JSON distinguishes any two.
-                digest.bytes(json::text(behaviour).as_bytes());
+                digest.bytes(serde_json::to_string(behaviour).unwrap_or_default().as_bytes());
             }
             Self::Bytes(bytes) => digest.bytes(bytes),
             Self::Read(n) => digest.word(*n),

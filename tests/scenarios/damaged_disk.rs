@@ -24,7 +24,7 @@ impl Cluster {
     fn work(&mut self, consumer: &str, batch: u32) -> (u64, u64, u64) {
         let to = format!(r#""stream":"S","consumer":"{consumer}","batch":{batch},"no_wait":true"#);
         let call = format!(r#"{{"call":"next",{to},"answer":{{"answer":"ack"}}}}"#);
-        let next: Call = windtunnel::nats::json::read(call.as_bytes()).unwrap();
+        let next: Call = serde_json::from_str(&call).unwrap();
         self.client("app").call(next);
         self.pass(Span::secs(1));
         self.delivered(consumer)

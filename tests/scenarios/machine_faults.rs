@@ -89,7 +89,7 @@ fn a_consumer_forgets_what_was_not_flushed_as_well() {
     cluster.client("app").publish(2);
     cluster.client("app").create_consumer("S", "c");
     cluster.pass(Span::secs(125));
-    let next: Call = windtunnel::nats::json::read(
+    let next: Call = serde_json::from_slice(
         br#"{"call":"next","stream":"S","consumer":"c","batch":2,"answer":{"answer":"ack"}}"#,
     )
     .unwrap();
@@ -199,7 +199,7 @@ fn consumers_and_the_list_of_streams_wait_for_disks_too() {
         let next = br#"{"call":"next","stream":"S","consumer":"c","batch":1,"expires":5000000000}"#;
         let mut app = cluster.client("app");
         let op = app.next_op();
-        app.time_to(windtunnel::nats::json::read(next).unwrap());
+        app.time_to(serde_json::from_slice(next).unwrap());
         app.time_to(Call::Answer { op, message: None, answer: Answer::Ack, wait: true })
     };
     let create = |cluster: &mut Cluster, name: &str| {

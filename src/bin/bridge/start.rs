@@ -10,7 +10,6 @@ use tokio::net::TcpListener;
 use tokio::task::spawn_local;
 use windtunnel::kernel::Rng;
 use windtunnel::nats::api::{API_LEVEL, SERVER_VERSION};
-use windtunnel::nats::json;
 use windtunnel::world::Topology;
 
 use super::clock::unix_ns;
@@ -152,7 +151,7 @@ fn write_files(options: &Options, ports: &[(&str, String)]) -> Result<Option<Pat
     let file = folder.join(format!("nats-server_{pid}.ports"));
     let ports: BTreeMap<&str, Vec<&String>> =
         ports.iter().map(|(kind, url)| (*kind, vec![url])).collect();
-    write(&file, json::text(&ports))?;
+    write(&file, serde_json::to_string(&ports).unwrap_or_default())?;
     Ok(Some(file))
 }
 

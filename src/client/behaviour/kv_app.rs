@@ -1,11 +1,13 @@
 //! Applications that use a key-value bucket: a configured service, a registered service, a candidate for
 //! leadership, and a counter.
 
+use serde::{Deserialize, Serialize, Serializer, de};
+use serde_json::{Map, Value, json};
+
 use crate::kernel::Span;
-use crate::nats::json::{self, Fields, Object, Writer, one_of};
 
 /// The kind of an application that uses a key-value bucket.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Job {
     /// It watches keys, and applies changes without a restart.
     #[default]
@@ -32,6 +34,16 @@ impl Job {
         }
     }
 
+    /// Returns the fields of [`KvApp`] that it uses.
+    const fn settings(self) -> &'static [&'static str] {
+        match self {
+            Self::Config => &["running", "bucket", "key"],
+            Self::Service => &["running", "bucket", "key", "value", "every"],
+            Self::Elector => &["running", "bucket", "key", "every", "ttl"],
+            Self::Counter => &["running", "bucket", "key", "every", "think", "safe", "limit"],
+        }
+    }
+
     /// Returns the job with this name.
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|job| job.name() == name)
@@ -39,7 +51,7 @@ impl Job {
 }
 
 /// The settings of an application with a key-value bucket; each job uses some of them.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KvApp {
     /// The job.
     pub job: Job,
@@ -66,32 +78,6 @@ pub struct KvApp {
     pub limit: Option<u64>,
 }
 
-/// The fields in a lesson or a link, without the job, which is in `does`.
-struct Knobs<'a>(&'a mut KvApp);
-
-impl Fields for Knobs<'_> {
-    fn fields(&mut self, object: &mut Object<'_>) {
-        let app = &mut *self.0;
-        object.has("running", &mut app.running);
-        object.has("bucket", &mut app.bucket);
-        object.has("key", &mut app.key);
-        if app.job == Job::Service {
-            object.has("value", &mut app.value);
-        }
-        if app.job != Job::Config {
-            object.has("every", &mut app.every);
-        }
-        if app.job == Job::Counter {
-            object.has("think", &mut app.think);
-            object.has("safe", &mut app.safe);
-            object.has("limit", &mut app.limit);
-        }
-        if app.job == Job::Elector {
-            object.has("ttl", &mut app.ttl);
-        }
-    }
-}
-
 impl KvApp {
     /// Returns an application with this job and its default settings.
     pub fn of(job: Job) -> Self {
@@ -115,39 +101,29 @@ impl KvApp {
         }
     }
 
-    /// Reads the application of this name; `known` are the names of the other behaviours.
-    pub(super) fn read(
-        name: &str,
-        object: &mut Object<'_>,
-        known: &[&'static str],
-    ) -> json::Result<Self> {
-        let Some(job) = Job::named(name) else {
-            let jobs = Job::ALL.iter().map(|job| job.name());
-            let known: Vec<&str> = known.iter().copied().chain(jobs).collect();
-            return Err(one_of("variant", name, &known));
-        };
-        let mut app = Self::of(job);
-        Knobs(&mut app).fields(object);
-        Ok(app)
+    /// Returns an application with this job and some settings changed.
+    pub(super) fn with_settings(
+        job: Job,
+        settings: Map<String, Value>,
+    ) -> serde_json::Result<Self> {
+        let mut fields = serde_json::to_value(Self::of(job))?;
+        for (name, value) in settings {
+            if !job.settings().contains(&name.as_str()) {
+                return Err(de::Error::unknown_field(&name, job.settings()));
+            }
+            fields[name] = value;
+        }
+        serde_json::from_value(fields)
     }
 
-    /// Writes its name and the fields that its job uses.
-    pub(super) fn write_fields(&self, to: &mut Writer) {
-        let job = self.job;
-        to.field("does", &job.name());
-        to.field("running", &self.running).field("bucket", &self.bucket).field("key", &self.key);
-        if job == Job::Service {
-            to.field("value", &self.value);
-        }
-        if job != Job::Config {
-            to.field("every", &self.every);
-        }
-        if job == Job::Counter {
-            to.field("think", &self.think).field("safe", &self.safe).field("limit", &self.limit);
-        }
-        if job == Job::Elector {
-            to.field("ttl", &self.ttl);
-        }
+    /// Serializes it as a [`super::Behaviour`]: its job, and the settings that the job uses.
+    pub(super) fn serialize_settings<S: Serializer>(
+        &self,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        let (job, fields) = (json!(self.job.name()), json!(self));
+        let settings = self.job.settings().iter().map(|&name| (name, &fields[name]));
+        serializer.collect_map([("does", &job)].into_iter().chain(settings))
     }
 
     pub(super) fn check(&self) -> Result<(), String> {

@@ -13,7 +13,8 @@ mod task;
 mod value;
 pub mod worker;
 
-use crate::nats::json::tagged;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
 
 pub use activity::{Activity, Counters, KvAppData, KvAppEvent, ProgramTimer};
 pub use knobs::{Knob, KnobKind, describe_changes};
@@ -24,7 +25,8 @@ pub use task::Task;
 pub use worker::{Worker, WorkerMode};
 
 /// An application's behaviour, with its settings.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "does", rename_all = "lowercase", try_from = "BehaviourJson")]
 pub enum Behaviour {
     /// It publishes messages repeatedly.
     Publisher(Box<Publisher>),
@@ -33,15 +35,38 @@ pub enum Behaviour {
     /// It subscribes to subjects, or reads a stream.
     Subscriber(Box<Subscriber>),
     /// It uses a key-value bucket.
+    #[serde(untagged, serialize_with = "KvApp::serialize_settings")]
     Kv(Box<KvApp>),
 }
 
-tagged! {
-    Behaviour, "does";
-    "publisher" Publisher(settings) strict,
-    "worker" Worker(settings) strict,
-    "subscriber" Subscriber(settings) strict;
-    else Kv(KvApp) strict
+/// A behaviour as it is read. The settings of a [`KvApp`] and their defaults depend on its job.
+#[derive(Deserialize)]
+#[serde(tag = "does", rename_all = "lowercase")]
+enum BehaviourJson {
+    Publisher(Box<Publisher>),
+    Worker(Box<Worker>),
+    Subscriber(Box<Subscriber>),
+    Config(Map<String, Value>),
+    Service(Map<String, Value>),
+    Elector(Map<String, Value>),
+    Counter(Map<String, Value>),
+}
+
+impl TryFrom<BehaviourJson> for Behaviour {
+    type Error = serde_json::Error;
+
+    fn try_from(json: BehaviourJson) -> serde_json::Result<Self> {
+        let (job, settings) = match json {
+            BehaviourJson::Publisher(publisher) => return Ok(Self::Publisher(publisher)),
+            BehaviourJson::Worker(worker) => return Ok(Self::Worker(worker)),
+            BehaviourJson::Subscriber(subscriber) => return Ok(Self::Subscriber(subscriber)),
+            BehaviourJson::Config(settings) => (Job::Config, settings),
+            BehaviourJson::Service(settings) => (Job::Service, settings),
+            BehaviourJson::Elector(settings) => (Job::Elector, settings),
+            BehaviourJson::Counter(settings) => (Job::Counter, settings),
+        };
+        KvApp::with_settings(job, settings).map(|app| Self::Kv(Box::new(app)))
+    }
 }
 
 impl Default for Behaviour {

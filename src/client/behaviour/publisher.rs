@@ -1,12 +1,15 @@
 //! A publisher: it publishes messages at a steady rate.
 
+use serde::{Deserialize, Serialize};
+
 use crate::client::template;
 use crate::kernel::Span;
-use crate::nats::json::as_json;
+use crate::nats::go_json::is_default;
 use crate::nats::subject::is_valid_subject;
 
 /// The settings of a publisher.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Publisher {
     /// True if it is switched on.
     pub running: bool,
@@ -26,12 +29,8 @@ pub struct Publisher {
     pub acknowledged: bool,
     /// The number of times it publishes a message again if no acknowledgement arrives. With message ids, it
     /// does so until one arrives.
+    #[serde(skip_serializing_if = "is_default")]
     pub retries: u32,
-}
-
-as_json! {
-    strict Publisher;
-    running, subject, text, size, every, limit, message_ids, acknowledged, retries omitempty,
 }
 
 impl Default for Publisher {

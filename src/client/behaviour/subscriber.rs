@@ -1,18 +1,22 @@
 //! A subscriber: it subscribes to subjects, or reads a stream in order.
 
+use serde::{Deserialize, Serialize};
+
 use crate::client::Deliver;
 use crate::client::check::name;
-use crate::nats::json::{as_json, tagged};
+use crate::nats::go_json::is_default;
 use crate::nats::subject::is_valid_pattern;
 
 /// The source of a subscriber's messages.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase", deny_unknown_fields)]
 pub enum Source {
     /// A core subscription: messages published while it is subscribed.
     Core {
         /// The subjects.
         subject: String,
         /// The queue group, if it is a member of one.
+        #[serde(skip_serializing_if = "Option::is_none")]
         queue: Option<String>,
     },
     /// A stream through an ordered consumer: everything once and in order, without acknowledgements.
@@ -20,10 +24,13 @@ pub enum Source {
         /// The stream.
         stream: String,
         /// Only messages on these subjects; all if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
         filters: Vec<String>,
         /// The position to start at.
+        #[serde(default)]
         deliver: Deliver,
         /// True if it uses a pull consumer instead of a push consumer.
+        #[serde(default, skip_serializing_if = "is_default")]
         pull: bool,
     },
     /// A stream through an ephemeral push consumer, each message acknowledged at once.
@@ -31,31 +38,22 @@ pub enum Source {
         /// The stream.
         stream: String,
         /// Only messages on these subjects; all if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
         filters: Vec<String>,
         /// The position to start at.
+        #[serde(default)]
         deliver: Deliver,
     },
 }
 
-tagged! {
-    Source, "";
-    "core" Core { subject required, queue omitempty } strict,
-    "ordered" Ordered { stream required, filters omitempty, deliver, pull omitempty } strict,
-    "ephemeral" Ephemeral { stream required, filters omitempty, deliver } strict,
-}
-
 /// The settings of a subscriber.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Subscriber {
     /// True if it is switched on.
     pub running: bool,
     /// The source of its messages.
     pub source: Source,
-}
-
-as_json! {
-    strict Subscriber;
-    running, source,
 }
 
 impl Default for Subscriber {

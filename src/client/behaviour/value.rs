@@ -145,12 +145,11 @@ impl Value for Ratio {
 
 impl Value for WorkerMode {
     fn write(&self) -> String {
-        self.word().to_owned()
+        self.to_string()
     }
 
     fn read(text: &str) -> Result<Self, String> {
-        let mode = Self::WORDS.iter().find(|(word, _)| *word == text);
-        mode.map(|(_, mode)| *mode).ok_or_else(|| format!("{text:?} is not pull or queue"))
+        serde_json::from_value(text.into()).map_err(|_| format!("{text:?} is not pull or queue"))
     }
 }
 

@@ -1,15 +1,19 @@
 //! A worker: it receives messages from a consumer, processes them one at a time, and acknowledges them or
 //! not.
 
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
 use crate::kernel::{Ratio, Span};
-use crate::nats::json::{as_json, words};
 use crate::nats::subject::is_valid_pattern;
 
 use crate::client::ConsumerDraft;
 use crate::client::check::name;
 
 /// The way a worker gets its messages.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum WorkerMode {
     /// It pulls them.
     #[default]
@@ -18,10 +22,15 @@ pub enum WorkerMode {
     Queue,
 }
 
-words! { WorkerMode: "pull" Pull, "queue" Queue }
+impl fmt::Display for WorkerMode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
+}
 
 /// The settings of a worker.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Worker {
     /// True if it is switched on. When switched off, it finishes the messages it holds and takes no more.
     pub running: bool,
@@ -52,12 +61,6 @@ pub struct Worker {
     pub max_in_hand: u32,
     /// The time after which it restarts when this behaviour crashed it; `None`: it stays down.
     pub restart: Option<Span>,
-}
-
-as_json! {
-    strict Worker;
-    running, stream, consumer, mode, create, processing, crash, nak, nak_delay, term, in_progress,
-    batch, max_in_hand, restart,
 }
 
 impl Default for Worker {

@@ -9,9 +9,10 @@ mod ordered;
 
 use std::sync::Arc;
 
+use serde::Deserialize;
+
 use crate::kernel::Span;
 use crate::nats::api::ApiError;
-use crate::nats::json::{self, as_json};
 use crate::nats::{Message, Subject};
 
 use super::connection::new_inbox;
@@ -58,7 +59,8 @@ pub(super) struct ConsumeState {
 }
 
 /// The fields that are read from the API's answers about a consumer.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 struct Info {
     error: Option<ApiError>,
     config: InfoConfig,
@@ -67,20 +69,11 @@ struct Info {
     num_pending: u64,
 }
 
-as_json! {
-    read Info;
-    error, config, push_bound, name, num_pending,
-}
-
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 struct InfoConfig {
     deliver_subject: Option<String>,
     deliver_group: Option<String>,
-}
-
-as_json! {
-    read InfoConfig;
-    deliver_subject, deliver_group,
 }
 
 impl ConsumeState {
@@ -180,7 +173,7 @@ impl ConsumeState {
             }
             return Next::End(Outcome::NoResponders);
         }
-        let info: Info = json::read(&answer.payload).unwrap_or_default();
+        let info: Info = serde_json::from_slice(&answer.payload).unwrap_or_default();
         if self.infos > 0 {
             self.infos -= 1;
             return self.on_info(op, info.num_pending);

@@ -11,7 +11,6 @@ use crate::client::{
     ReadOptions,
 };
 use crate::nats::Message;
-use crate::nats::json;
 use crate::nats::protocol::ClientOp;
 
 use super::ConsumeState;
@@ -53,7 +52,7 @@ impl ReadOptions {
         let mut body = Map::new();
         body.insert("stream_name".to_owned(), Value::from(stream));
         body.insert("config".to_owned(), Value::Object(config));
-        (subject, json::text(&body))
+        (subject, Value::from(body).to_string())
     }
 }
 

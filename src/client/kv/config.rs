@@ -2,10 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use serde::ser::SerializeMap;
+use serde::{Deserialize, Serialize, Serializer};
+use serde_json::json;
+
 use crate::client::Dialect;
 use crate::kernel::Span;
-use crate::nats::api::{Compression, Storage, StreamConfig};
-use crate::nats::json::{ToJson, Writer, as_json};
+use crate::nats::api::{
+    Compression, Discard, Placement, Republish, Retention, Storage, StreamConfig, StreamSource,
+    SubjectTransform,
+};
+use crate::nats::go_json::{is_default, serialize_unless_default};
 
 use super::OpKind;
 
@@ -15,45 +22,63 @@ const HISTORY_MAX: u32 = 64;
 const DUPLICATES: Span = Span::secs(120);
 
 /// The configuration of a bucket.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Bucket {
     /// The number of values kept for each key, 1 to 64.
     pub history: u32,
     /// The time after which a value expires; zero for never.
+    #[serde(skip_serializing_if = "is_default")]
     pub ttl: Span,
     /// The time after which the markers of expired values are removed; `None`: no such markers.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub marker_ttl: Option<Span>,
     /// The largest size of a value in bytes, including its headers.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub max_value_size: Option<u64>,
     /// The largest size of the bucket in bytes.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub max_bytes: Option<u64>,
     /// The description.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub description: String,
     /// The storage type; `None`: the server's default, files.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub storage: Option<Storage>,
     /// The number of replicas.
     pub replicas: u32,
     /// True if it is compressed (Go's client only).
+    #[serde(skip_serializing_if = "is_default")]
     pub compression: bool,
     /// The cluster to place it in (Go's client only: nats-py accepts it but does not send it).
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub cluster: String,
     /// The tags of the servers to place it on (Go's client only, too).
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub tags: Vec<String>,
     /// The subjects whose messages are republished when they are stored …
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub republish_source: String,
     /// … and the subject to republish them to; empty: no republishing.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub republish_destination: String,
     /// True to republish the headers only.
+    #[serde(skip_serializing_if = "is_default")]
     pub republish_headers: bool,
     /// The metadata (Go's client only).
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub metadata: BTreeMap<String, String>,
     /// True if any replica may answer a get (nats-py's `direct`; Go's client always enables it).
+    #[serde(skip_serializing_if = "is_default")]
     pub direct: bool,
     /// The bucket that it mirrors (Go's client only).
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub mirror: String,
     /// The JetStream domain of the mirrored bucket.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub mirror_domain: String,
     /// The buckets that it has as sources (Go's client only).
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub sources: Vec<String>,
 }
 
@@ -81,15 +106,6 @@ impl Default for Bucket {
             sources: Vec::new(),
         }
     }
-}
-
-as_json! {
-    strict Bucket;
-    history, ttl omitempty, marker_ttl omitempty, max_value_size omitempty, max_bytes omitempty,
-    description omitempty, storage omitempty, replicas, compression omitempty, cluster omitempty,
-    tags omitempty, republish_source omitempty, republish_destination omitempty,
-    republish_headers omitempty, metadata omitempty, direct omitempty, mirror omitempty,
-    mirror_domain omitempty, sources omitempty
 }
 
 impl Bucket {
@@ -160,96 +176,133 @@ impl Bucket {
     /// Returns the body that creates or changes the stream, as a client writes it. When nats-py changes a
     /// bucket, it keeps the options that it does not know when it creates one.
     pub fn body(&self, bucket: &str, act: OpKind, dialect: Dialect) -> String {
-        let mut to = Writer::default();
-        to.open().field("name", &format!("KV_{bucket}"));
-        to.some("description", &self.description);
-        if self.mirror.is_empty() {
-            to.field("subjects", &vec![format!("$KV.{bucket}.>")]);
-        }
+        serde_json::to_string(&Stream { config: self, bucket, act, dialect }).unwrap_or_default()
+    }
+}
+
+/// The stream of a bucket. Each library writes other fields, in its own order.
+struct Stream<'a> {
+    config: &'a Bucket,
+    bucket: &'a str,
+    act: OpKind,
+    dialect: Dialect,
+}
+
+impl Serialize for Stream<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self { config, bucket, act, dialect } = *self;
         let limit = |limit: Option<u64>| limit.map(|limit| i64::try_from(limit).unwrap_or(-1));
-        let window = match self.ttl {
+        let window = match config.ttl {
             Span::ZERO => DUPLICATES,
             ttl => ttl.min(DUPLICATES),
         };
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("name", &format!("KV_{bucket}"))?;
+        serialize_unless_default(&mut map, "description", &config.description)?;
+        if config.mirror.is_empty() {
+            map.serialize_entry("subjects", &[format!("$KV.{bucket}.>")])?;
+        }
         match dialect {
             Dialect::Python => {
-                to.field("max_consumers", &-1_i64).field("max_msgs", &-1_i64);
-                to.some("max_bytes", &limit(self.max_bytes)).field("discard", &"new");
-                to.field("discard_new_per_subject", &false).field("max_age", &self.ttl);
-                to.field("max_msgs_per_subject", &self.history);
-                to.some("max_msg_size", &limit(self.max_value_size));
-                to.some("storage", &self.storage).field("num_replicas", &self.replicas);
-                to.field("no_ack", &false).field("duplicate_window", &window);
-                to.field("sealed", &false).field("deny_delete", &true);
-                to.field("deny_purge", &false).field("allow_rollup_hdrs", &true);
-                to.some("allow_direct", &self.direct).field("allow_msg_ttl", &true);
+                map.serialize_entry("max_consumers", &-1)?;
+                map.serialize_entry("max_msgs", &-1)?;
+                serialize_unless_default(&mut map, "max_bytes", &limit(config.max_bytes))?;
+                map.serialize_entry("discard", &Discard::New)?;
+                map.serialize_entry("discard_new_per_subject", &false)?;
+                map.serialize_entry("max_age", &config.ttl)?;
+                map.serialize_entry("max_msgs_per_subject", &config.history)?;
+                serialize_unless_default(&mut map, "max_msg_size", &limit(config.max_value_size))?;
+                serialize_unless_default(&mut map, "storage", &config.storage)?;
+                map.serialize_entry("num_replicas", &config.replicas)?;
+                map.serialize_entry("no_ack", &false)?;
+                map.serialize_entry("duplicate_window", &window)?;
+                map.serialize_entry("sealed", &false)?;
+                map.serialize_entry("deny_delete", &true)?;
+                map.serialize_entry("deny_purge", &false)?;
+                map.serialize_entry("allow_rollup_hdrs", &true)?;
+                serialize_unless_default(&mut map, "allow_direct", &config.direct)?;
+                map.serialize_entry("allow_msg_ttl", &true)?;
                 if act == OpKind::Edit {
-                    self.placement(&mut to);
-                    self.origins(&mut to, bucket);
-                    to.some("compression", &self.compression.then_some("s2"));
-                    to.some("metadata", &self.metadata);
+                    self.serialize_placement_and_origins(&mut map)?;
+                    serialize_unless_default(
+                        &mut map,
+                        "compression",
+                        &config.compression.then_some("s2"),
+                    )?;
+                    serialize_unless_default(&mut map, "metadata", &config.metadata)?;
                 }
             }
             Dialect::Go => {
-                to.field("retention", &"limits").field("max_consumers", &-1_i64);
-                to.field("max_msgs", &-1_i64);
-                to.field("max_bytes", &limit(self.max_bytes).unwrap_or(-1));
-                to.field("discard", &"new").field("max_age", &self.ttl);
-                to.field("max_msgs_per_subject", &self.history);
-                to.field("max_msg_size", &limit(self.max_value_size).unwrap_or(-1));
-                to.field("storage", &self.storage.unwrap_or_default());
-                to.field("num_replicas", &self.replicas).field("duplicate_window", &window);
-                self.placement(&mut to);
-                self.origins(&mut to, bucket);
-                to.field("deny_delete", &true).field("allow_rollup_hdrs", &true);
-                to.field("compression", &if self.compression { "s2" } else { "none" });
-                to.field("allow_direct", &true);
-                to.some("allow_msg_ttl", &self.marker_ttl.is_some());
-                to.some("metadata", &self.metadata);
+                map.serialize_entry("retention", &Retention::Limits)?;
+                map.serialize_entry("max_consumers", &-1)?;
+                map.serialize_entry("max_msgs", &-1)?;
+                map.serialize_entry("max_bytes", &limit(config.max_bytes).unwrap_or(-1))?;
+                map.serialize_entry("discard", &Discard::New)?;
+                map.serialize_entry("max_age", &config.ttl)?;
+                map.serialize_entry("max_msgs_per_subject", &config.history)?;
+                map.serialize_entry("max_msg_size", &limit(config.max_value_size).unwrap_or(-1))?;
+                map.serialize_entry("storage", &config.storage.unwrap_or_default())?;
+                map.serialize_entry("num_replicas", &config.replicas)?;
+                map.serialize_entry("duplicate_window", &window)?;
+                self.serialize_placement_and_origins(&mut map)?;
+                map.serialize_entry("deny_delete", &true)?;
+                map.serialize_entry("allow_rollup_hdrs", &true)?;
+                map.serialize_entry(
+                    "compression",
+                    &if config.compression { "s2" } else { "none" },
+                )?;
+                map.serialize_entry("allow_direct", &true)?;
+                serialize_unless_default(&mut map, "allow_msg_ttl", &config.marker_ttl.is_some())?;
+                serialize_unless_default(&mut map, "metadata", &config.metadata)?;
             }
         }
-        to.some("subject_delete_marker_ttl", &self.marker_ttl);
-        self.republish(&mut to);
-        to.close();
-        to.into_text()
-    }
-
-    fn placement(&self, to: &mut Writer) {
-        if !self.cluster.is_empty() || !self.tags.is_empty() {
-            let placement = Fields(&|to| {
-                to.some("cluster", &self.cluster).some("tags", &self.tags);
-            });
-            to.field("placement", &placement);
+        serialize_unless_default(&mut map, "subject_delete_marker_ttl", &config.marker_ttl)?;
+        if !config.republish_destination.is_empty() {
+            let republish = Republish {
+                src: config.republish_source.clone(),
+                dest: config.republish_destination.clone(),
+                headers_only: config.republish_headers,
+            };
+            map.serialize_entry("republish", &republish)?;
         }
+        map.end()
     }
+}
 
-    fn republish(&self, to: &mut Writer) {
-        if !self.republish_destination.is_empty() {
-            let republish = Fields(&|to| {
-                to.some("src", &self.republish_source);
-                to.field("dest", &self.republish_destination);
-                to.some("headers_only", &self.republish_headers);
-            });
-            to.field("republish", &republish);
+impl Stream<'_> {
+    /// Serializes the placement, the mirror and the sources (ADR-57): the names of their streams, and for each
+    /// source a transform to the bucket's own subjects.
+    fn serialize_placement_and_origins<M: SerializeMap>(
+        &self,
+        map: &mut M,
+    ) -> Result<(), M::Error> {
+        #[derive(Serialize)]
+        struct Mirror {
+            name: String,
+            #[serde(skip_serializing_if = "Option::is_none")]
+            external: Option<serde_json::Value>,
         }
-    }
 
-    /// Writes the mirror and the sources (ADR-57): the names of their streams, and for each source a
-    /// transform to the bucket's own subjects.
-    fn origins(&self, to: &mut Writer, bucket: &str) {
-        if !self.mirror.is_empty() {
-            let mirror = Fields(&|to| {
-                to.field("name", &stream(&self.mirror));
-                if !self.mirror_domain.is_empty() {
-                    let api = format!("$JS.{}.API", self.mirror_domain);
-                    to.field("external", &Fields(&|to| _ = to.field("api", &api)));
-                }
-            });
-            to.field("mirror", &mirror).field("mirror_direct", &true);
+        let Bucket { cluster, tags, mirror, mirror_domain, sources, .. } = self.config.clone();
+        serialize_unless_default(
+            map,
+            "placement",
+            &Placement { cluster, tags, ..Placement::default() },
+        )?;
+        if !mirror.is_empty() {
+            let external = (!mirror_domain.is_empty())
+                .then(|| json!({ "api": format!("$JS.{mirror_domain}.API") }));
+            map.serialize_entry("mirror", &Mirror { name: stream(&mirror), external })?;
+            map.serialize_entry("mirror_direct", &true)?;
         }
-        let sources: Vec<Source<'_>> =
-            self.sources.iter().map(|source| Source { source, bucket }).collect();
-        to.some("sources", &sources);
+        let source = |source: &String| {
+            let name = stream(source);
+            let src = format!("$KV.{}.>", name.trim_start_matches("KV_"));
+            let subject_transforms =
+                vec![SubjectTransform { src, dest: format!("$KV.{}.>", self.bucket) }];
+            StreamSource { name, subject_transforms, ..StreamSource::default() }
+        };
+        serialize_unless_default(map, "sources", &sources.iter().map(source).collect::<Vec<_>>())
     }
 }
 
@@ -271,33 +324,4 @@ pub(in crate::client) fn refuse_unknown(
 fn stream(bucket: &str) -> String {
     let name = bucket.strip_prefix("KV_").unwrap_or(bucket);
     format!("KV_{name}")
-}
-
-/// A source of a bucket.
-struct Source<'a> {
-    source: &'a str,
-    bucket: &'a str,
-}
-
-impl ToJson for Source<'_> {
-    fn write(&self, to: &mut Writer) {
-        let name = stream(self.source);
-        let src = format!("$KV.{}.>", name.trim_start_matches("KV_"));
-        let dest = format!("$KV.{}.>", self.bucket);
-        to.open().field("name", &name);
-        let transform = Fields(&|to| _ = to.field("src", &src).field("dest", &dest));
-        to.field("subject_transforms", &vec![transform]);
-        to.close();
-    }
-}
-
-/// A JSON object whose fields a closure writes.
-struct Fields<'a>(&'a dyn Fn(&mut Writer));
-
-impl ToJson for Fields<'_> {
-    fn write(&self, to: &mut Writer) {
-        to.open();
-        (self.0)(to);
-        to.close();
-    }
 }

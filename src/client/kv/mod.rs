@@ -13,9 +13,11 @@ mod entry;
 pub(in crate::client) mod names;
 mod outcome;
 
+use serde::{Deserialize, Serialize};
+
 use crate::kernel::Span;
 use crate::nats::Message;
-use crate::nats::json::{as_json, words};
+use crate::nats::go_json::is_default;
 
 use super::Dialect;
 
@@ -26,7 +28,8 @@ pub use outcome::{KvError, KvResult};
 pub(super) use config::refuse_unknown;
 
 /// The operations on buckets.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum OpKind {
     /// Create a bucket.
     Add,
@@ -63,12 +66,6 @@ pub enum OpKind {
     Watch,
 }
 
-words! {
-    OpKind: "add" Add, "edit" Edit, "remove" Remove, "status" Status, "buckets" Buckets, "put" Put, "get" Get,
-    "create" Create, "update" Update, "delete" Delete, "purge" Purge, "purge_deletes" PurgeDeletes,
-    "keys" Keys, "entries" Entries, "history" History, "watch" Watch,
-}
-
 impl OpKind {
     /// Returns whether it publishes a message to a key.
     pub fn writes(self) -> bool {
@@ -77,47 +74,55 @@ impl OpKind {
 }
 
 /// An operation on a bucket. Fields that its kind does not need are ignored.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Op {
     /// The kind of operation.
     pub act: OpKind,
     /// The bucket.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub bucket: String,
     /// The key, or the pattern of a history.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub key: String,
     /// The value.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub value: String,
     /// The revision to get, to update (without it 0: the key must have no message), to delete or purge (purge
     /// in Go's client only), or to watch from.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub revision: Option<u64>,
     /// The TTL of a created or updated value, or of the marker of a purged key.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub ttl: Option<Span>,
     /// The age from which markers are removed (without it 30 min); younger ones stay, without their history.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub older_than: Option<Span>,
     /// The patterns to watch; empty for all. For a list of keys: patterns (Go), or texts that the keys
     /// contain (nats-py).
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<String>,
     /// True if a watch starts with all stored values, not only with the last of each key.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub history: bool,
     /// True if a watch delivers new changes only.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub updates: bool,
     /// True if a watch leaves out deletions.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub ignore_deletes: bool,
     /// True if a watch, or `history`, delivers entries without their values.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub meta_only: bool,
     /// The configuration of a bucket to create or change.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub config: Option<Box<Bucket>>,
     /// The library to behave like.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub dialect: Dialect,
     /// The JetStream domain of the bucket.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
-}
-
-as_json! {
-    strict Op;
-    act required, bucket omitempty, key omitempty, value omitempty, revision omitempty, ttl omitempty,
-    older_than omitempty, keys omitempty, history omitempty, updates omitempty,
-    ignore_deletes omitempty, meta_only omitempty, config omitempty, dialect omitempty, domain omitempty
 }
 
 impl Op {

@@ -2,42 +2,48 @@
 
 use std::collections::BTreeMap;
 
+use serde::ser::SerializeMap;
+use serde::{Deserialize, Serialize, Serializer};
+
 use crate::kernel::Span;
-use crate::nats::api::Storage;
-use crate::nats::json::{self, ToJson, WriteFields, Writer, as_json};
+use crate::nats::api::{Discard, Placement, Retention, Storage};
+use crate::nats::go_json::{is_default, serialize_unless_default};
 
 use super::name;
 use crate::client::Dialect;
 use crate::client::kv::refuse_unknown;
 
 /// The configuration of a bucket. Missing fields get the defaults of the server or the library.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct BucketConfig {
     /// The description.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub description: String,
     /// The time after which objects expire; `None`: never.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub ttl: Option<Span>,
     /// The largest size in bytes; `None`: unlimited.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub max_bytes: Option<u64>,
     /// The storage type; `None`: files.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub storage: Option<Storage>,
     /// The number of replicas; `None`: 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub replicas: Option<u32>,
     /// The cluster to place it in.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub cluster: String,
     /// The tags that its servers must have.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub tags: Vec<String>,
     /// True if it is compressed; not in nats-py.
+    #[serde(skip_serializing_if = "is_default")]
     pub compression: bool,
     /// The metadata; not in nats-py.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub metadata: BTreeMap<String, String>,
-}
-
-as_json! {
-    strict BucketConfig;
-    description omitempty, ttl omitempty, max_bytes omitempty, storage omitempty,
-    replicas omitempty, cluster omitempty, tags omitempty, compression omitempty,
-    metadata omitempty,
 }
 
 impl BucketConfig {
@@ -52,96 +58,70 @@ impl BucketConfig {
 
     /// Returns the body of `STREAM.CREATE` with which a library creates this bucket.
     pub fn stream(&self, bucket: &str, dialect: Dialect) -> String {
-        let stream = Stream { config: self, bucket };
-        match dialect {
-            Dialect::Python => json::text(&Python(stream)),
-            Dialect::Go => json::go_text(&Go(stream)),
-        }
+        dialect.to_json(&Stream { config: self, bucket, dialect })
     }
 }
 
+/// The stream of a bucket. Each library writes other fields, in its own order.
 struct Stream<'a> {
     config: &'a BucketConfig,
     bucket: &'a str,
+    dialect: Dialect,
 }
 
-impl Stream<'_> {
-    fn begin(&self, to: &mut Writer) {
-        to.field("name", &name::stream(self.bucket)).some("description", &self.config.description);
-        to.field("subjects", &name::subjects(self.bucket));
-    }
-
-    fn replicas(&self) -> u32 {
-        self.config.replicas.unwrap_or(1)
-    }
-
-    fn max_age(&self) -> Span {
-        self.config.ttl.unwrap_or(Span::ZERO)
-    }
-
-    fn placement(&self, to: &mut Writer) {
-        let BucketConfig { cluster, tags, .. } = self.config;
-        if !cluster.is_empty() || !tags.is_empty() {
-            to.field("placement", &Placed { cluster, tags });
+impl Serialize for Stream<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self { config, bucket, dialect } = *self;
+        let (replicas, max_age) = (config.replicas.unwrap_or(1), config.ttl.unwrap_or_default());
+        let (cluster, tags) = (config.cluster.clone(), config.tags.clone());
+        let placement = Placement { cluster, tags, ..Placement::default() };
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("name", &name::stream(bucket))?;
+        serialize_unless_default(&mut map, "description", &config.description)?;
+        map.serialize_entry("subjects", &name::subjects(bucket))?;
+        match dialect {
+            Dialect::Python => {
+                map.serialize_entry("max_consumers", &0)?;
+                serialize_unless_default(&mut map, "max_bytes", &config.max_bytes)?;
+                map.serialize_entry("discard", &Discard::New)?;
+                map.serialize_entry("discard_new_per_subject", &false)?;
+                map.serialize_entry("max_msgs_per_subject", &-1)?;
+                map.serialize_entry("max_msg_size", &-1)?;
+                serialize_unless_default(&mut map, "storage", &config.storage)?;
+                map.serialize_entry("num_replicas", &replicas)?;
+                map.serialize_entry("no_ack", &false)?;
+                map.serialize_entry("duplicate_window", &0)?;
+                serialize_unless_default(&mut map, "placement", &placement)?;
+                map.serialize_entry("sealed", &false)?;
+                map.serialize_entry("deny_delete", &false)?;
+                map.serialize_entry("deny_purge", &false)?;
+                map.serialize_entry("allow_rollup_hdrs", &true)?;
+                map.serialize_entry("allow_direct", &true)?;
+                map.serialize_entry("max_age", &max_age)?;
+            }
+            Dialect::Go => {
+                let max_bytes = config.max_bytes.and_then(|bytes| i64::try_from(bytes).ok());
+                map.serialize_entry("retention", &Retention::Limits)?;
+                map.serialize_entry("max_consumers", &0)?;
+                map.serialize_entry("max_msgs", &0)?;
+                map.serialize_entry("max_bytes", &max_bytes.unwrap_or(-1))?;
+                map.serialize_entry("discard", &Discard::New)?;
+                map.serialize_entry("max_age", &max_age)?;
+                map.serialize_entry("max_msgs_per_subject", &0)?;
+                map.serialize_entry("storage", &config.storage.unwrap_or_default())?;
+                map.serialize_entry("num_replicas", &replicas)?;
+                serialize_unless_default(&mut map, "placement", &placement)?;
+                map.serialize_entry("allow_rollup_hdrs", &true)?;
+                map.serialize_entry(
+                    "compression",
+                    &if config.compression { "s2" } else { "none" },
+                )?;
+                map.serialize_entry("allow_direct", &true)?;
+                map.serialize_entry("mirror_direct", &false)?;
+                serialize_unless_default(&mut map, "metadata", &config.metadata)?;
+            }
         }
-    }
-}
-
-struct Placed<'a> {
-    cluster: &'a String,
-    tags: &'a Vec<String>,
-}
-
-as_json! {
-    written Placed<'_>;
-    cluster omitempty, tags omitempty,
-}
-
-/// The stream as nats-py writes it, with many fields that have their default value.
-struct Python<'a>(Stream<'a>);
-
-impl ToJson for Python<'_> {
-    fn write(&self, to: &mut Writer) {
-        let stream = &self.0;
-        to.open();
-        stream.begin(to);
-        to.field("max_consumers", &0u32).some("max_bytes", &stream.config.max_bytes);
-        to.field("discard", &"new").field("discard_new_per_subject", &false);
-        to.field("max_msgs_per_subject", &-1i32).field("max_msg_size", &-1i32);
-        to.some("storage", &stream.config.storage).field("num_replicas", &stream.replicas());
-        to.field("no_ack", &false).field("duplicate_window", &0u32);
-        stream.placement(to);
-        to.field("sealed", &false).field("deny_delete", &false).field("deny_purge", &false);
-        to.field("allow_rollup_hdrs", &true).field("allow_direct", &true);
-        to.field("max_age", &stream.max_age());
-        to.close();
-    }
-}
-
-/// The stream as nats.go writes it.
-struct Go<'a>(Stream<'a>);
-
-impl WriteFields for Go<'_> {
-    fn write_fields(&self, to: &mut Writer) {
-        let Stream { config, .. } = &self.0;
-        self.0.begin(to);
-        let max_bytes = config.max_bytes.and_then(|bytes| i64::try_from(bytes).ok());
-        to.field("retention", &"limits").field("max_consumers", &0u32).field("max_msgs", &0u32);
-        to.field("max_bytes", &max_bytes.unwrap_or(-1)).field("discard", &"new");
-        to.field("max_age", &self.0.max_age()).field("max_msgs_per_subject", &0u32);
-        to.field("storage", &config.storage.unwrap_or_default());
-        to.field("num_replicas", &self.0.replicas());
-        self.0.placement(to);
-        to.field("allow_rollup_hdrs", &true);
-        to.field("compression", &if config.compression { "s2" } else { "none" });
-        to.field("allow_direct", &true).field("mirror_direct", &false);
-        to.some("metadata", &config.metadata);
-    }
-}
-
-impl ToJson for Go<'_> {
-    fn write(&self, to: &mut Writer) {
-        to.object(self);
+        map.end()
     }
 }
 
@@ -177,11 +157,12 @@ mod tests {
             compression: true,
             metadata: BTreeMap::from([("team".to_owned(), "web".to_owned())]),
         };
-        let read: BucketConfig = json::read(json::text(&config).as_bytes()).expect("readable");
+        let read: BucketConfig =
+            serde_json::from_str(&serde_json::to_string(&config).unwrap()).expect("readable");
         assert_eq!(read, config);
         for dialect in [Dialect::Python, Dialect::Go] {
             let text = config.stream("F", dialect);
-            let stream: crate::nats::api::StreamConfig = json::read(text.as_bytes()).expect("JSON");
+            let stream: crate::nats::api::StreamConfig = serde_json::from_str(&text).expect("JSON");
             assert_eq!(stream.name, "OBJ_F");
             assert_eq!(stream.max_age, 60_000_000_000);
             assert_eq!((stream.max_bytes, stream.num_replicas), (1 << 20, 3));

@@ -5,16 +5,17 @@ use std::fmt;
 use std::sync::Arc;
 
 use bytes::Bytes;
-
-use crate::nats::json::{self, FromJson, Json, JsonError, Object, ToJson, Writer};
+use serde::{Deserialize, Serialize};
 
 use super::digest::Hasher;
+use crate::nats::go_json::is_default;
 
 /// The largest size of an object in bytes: it is held in memory.
 pub const MAX_SIZE: u64 = 64 << 20;
 
 /// The content of an object to put.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "ContentJson", into = "ContentJson")]
 pub enum Content {
     /// A text.
     Text(Arc<str>),
@@ -147,40 +148,46 @@ fn generated(seed: u64, from: u64, to: u64) -> Bytes {
     bytes.slice(start..start + (to - from) as usize)
 }
 
-impl ToJson for Content {
-    fn write(&self, to: &mut Writer) {
-        to.open();
-        match self {
-            Self::Text(text) => to.field("text", text),
-            Self::Generated { size, seed } => to.field("generated", size).some("seed", seed),
-            Self::File(file) => {
-                let File { name, size, digest, bytes: _ } = &**file;
-                to.field("file", name).field("size", size).field("digest", digest)
+/// The forms of [`Content`] in JSON.
+#[derive(Serialize, Deserialize)]
+#[serde(untagged, deny_unknown_fields, expecting = "content is one of 'text', 'generated', 'file'")]
+enum ContentJson {
+    Text {
+        text: Arc<str>,
+    },
+    Generated {
+        generated: u64,
+        #[serde(default, skip_serializing_if = "is_default")]
+        seed: u64,
+    },
+    File {
+        file: String,
+        size: u64,
+        digest: String,
+    },
+}
+
+impl From<Content> for ContentJson {
+    fn from(content: Content) -> Self {
+        match content {
+            Content::Text(text) => Self::Text { text },
+            Content::Generated { size, seed } => Self::Generated { generated: size, seed },
+            Content::File(file) => {
+                Self::File { file: file.name.clone(), size: file.size, digest: file.digest.clone() }
             }
-        };
-        to.close();
+        }
     }
 }
 
-impl FromJson for Content {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        let mut object = Object::of(from)?;
-        let o = &mut object;
-        let (text, file) = (o.take_or("text", None), o.take_or("file", None));
-        let generated: Option<u64> = o.take_or("generated", None);
-        let content = match (text, generated, file) {
-            (Some(text), None, None) => Self::Text(text),
-            (None, Some(size), None) => Self::Generated { size, seed: o.take_or("seed", 0) },
-            (None, None, Some(name)) => Self::File(Arc::new(File {
-                name,
-                size: o.take("size"),
-                digest: o.take("digest"),
-                bytes: None,
-            })),
-            _ => return Err(JsonError("content is one of 'text', 'generated', 'file'".to_owned())),
-        };
-        object.finish(true)?;
-        Ok(content)
+impl From<ContentJson> for Content {
+    fn from(json: ContentJson) -> Self {
+        match json {
+            ContentJson::Text { text } => Self::Text(text),
+            ContentJson::Generated { generated, seed } => Self::Generated { size: generated, seed },
+            ContentJson::File { file, size, digest } => {
+                Self::File(Arc::new(File { name: file, size, digest, bytes: None }))
+            }
+        }
     }
 }
 
@@ -194,26 +201,26 @@ mod tests {
     #[test]
     fn a_file_is_described_in_json_and_comes_back_without_its_bytes() {
         let content = Content::file("a.txt", "hello");
-        let text = json::text(&content);
+        let text = serde_json::to_string(&content).unwrap();
         assert_eq!(
             text,
             r#"{"file":"a.txt","size":5,"digest":"SHA-256=LPJNul-wow4m6DsqxbninhsWHlwfp0JecwQzYpOLmCQ="}"#
         );
-        let read: Content = json::read(text.as_bytes()).expect("readable");
+        let read: Content = serde_json::from_str(&text).expect("readable");
         assert_eq!(read.missing().map(|file| file.name.as_str()), Some("a.txt"));
         assert_eq!((read.size(), read.piece(0, 100).len()), (5, 5));
         assert!(content.missing().is_none());
-        assert_eq!(json::text(&read), text);
+        assert_eq!(serde_json::to_string(&read).unwrap(), text);
     }
 
     #[test]
     fn other_contents_come_back_whole() {
         for text in [r#"{"text":"hi"}"#, r#"{"generated":300000,"seed":7}"#, r#"{"generated":1}"#] {
-            let content: Content = json::read(text.as_bytes()).expect(text);
-            assert_eq!(json::text(&content), text);
+            let content: Content = serde_json::from_str(text).expect(text);
+            assert_eq!(serde_json::to_string(&content).unwrap(), text);
         }
         for wrong in ["{}", r#"{"text":"a","file":"b"}"#, r#"{"text":"a","colour":1}"#, "1"] {
-            assert!(json::read::<Content>(wrong.as_bytes()).is_err(), "{wrong}");
+            assert!(serde_json::from_str::<Content>(wrong).is_err(), "{wrong}");
         }
     }
 

@@ -5,10 +5,12 @@
 
 use std::collections::BTreeMap;
 
+use serde::ser::SerializeMap;
+use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Map, Value};
 
 use crate::kernel::Time;
-use crate::nats::json::{self, ToJson, WriteFields, Writer, as_json};
+use crate::nats::go_json::{is_default, serialize_unless_default};
 use crate::nats::time::{ZERO_TIME, parse_rfc3339, rfc3339};
 
 use crate::client::Dialect;
@@ -17,24 +19,24 @@ use crate::client::Dialect;
 pub const CHUNK_SIZE: u32 = 128 * 1024;
 
 /// The description of an object that is put or changed.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct ObjectMeta {
     /// Its name, if it differs from the name in the operation.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// The description.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
     /// The headers; a name may occur several times.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub headers: Vec<(String, String)>,
     /// The metadata; not in nats-py.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub metadata: BTreeMap<String, String>,
     /// The size of its chunks in bytes; `None`: [`CHUNK_SIZE`].
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub max_chunk_size: Option<u32>,
-}
-
-as_json! {
-    strict ObjectMeta;
-    name omitempty, description omitempty, headers omitempty, metadata omitempty,
-    max_chunk_size omitempty,
 }
 
 impl ObjectMeta {
@@ -52,45 +54,45 @@ impl ObjectMeta {
 }
 
 /// The target of a link: another object, or a whole bucket.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Link {
     /// The bucket.
     pub bucket: String,
     /// The object; empty for the bucket itself.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
 }
 
-as_json! {
-    lenient Link;
-    bucket, name omitempty,
-}
-
 /// The options of an object.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct ObjectOptions {
     /// The target, if it is a link.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub link: Option<Link>,
     /// The size of its chunks in bytes.
+    #[serde(skip_serializing_if = "is_default")]
     pub max_chunk_size: u32,
 }
 
-as_json! {
-    lenient ObjectOptions;
-    link omitempty, max_chunk_size omitempty,
-}
-
-/// The meta of an object.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+/// The meta of an object, with its fields in the order of nats.go.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct ObjectInfo {
     /// Its name.
     pub name: String,
     /// The description.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
     /// The headers: usually a list of values for each name.
+    #[serde(skip_serializing_if = "Map::is_empty")]
     pub headers: Map<String, Value>,
     /// The metadata.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub metadata: BTreeMap<String, String>,
     /// The options.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub options: Option<ObjectOptions>,
     /// The bucket.
     pub bucket: String,
@@ -103,16 +105,11 @@ pub struct ObjectInfo {
     /// The number of chunks.
     pub chunks: u64,
     /// Its digest.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub digest: Option<String>,
     /// True if it is deleted.
+    #[serde(skip_serializing_if = "is_default")]
     pub deleted: bool,
-}
-
-// In the order of nats.go.
-as_json! {
-    lenient ObjectInfo;
-    name, description omitempty, headers omitempty, metadata omitempty, options omitempty,
-    bucket, nuid, size, mtime, chunks, digest omitempty, deleted omitempty,
 }
 
 impl ObjectInfo {
@@ -121,7 +118,9 @@ impl ObjectInfo {
     /// # Errors
     /// If it is not a meta, or not one that this library can read.
     pub fn read(payload: &[u8], dialect: Dialect) -> Result<Self, BadMeta> {
-        let info: Self = json::read(payload).map_err(|_| BadMeta)?;
+        // Not directly: serde would also take an array for a struct, and refuse repeated keys.
+        let fields: Map<_, _> = serde_json::from_slice(payload).map_err(|_| BadMeta)?;
+        let info = Self::deserialize(fields).map_err(|_| BadMeta)?;
         let texts = |value: &Value| {
             value.as_array().is_some_and(|values| values.iter().all(Value::is_string))
         };
@@ -133,8 +132,8 @@ impl ObjectInfo {
     /// Returns the meta as a library writes it.
     pub fn write(&self, dialect: Dialect) -> String {
         match dialect {
-            Dialect::Go => json::go_text(self),
-            Dialect::Python => json::text(&Python(self)),
+            Dialect::Go => dialect.to_json(self),
+            Dialect::Python => dialect.to_json(&Python(self)),
         }
     }
 
@@ -148,7 +147,7 @@ impl ObjectInfo {
         let mut lines = Vec::new();
         let text = |value: &Value| match value {
             Value::String(text) => text.clone(),
-            other => json::text(other),
+            other => other.to_string(),
         };
         for (name, value) in &self.headers {
             match value {
@@ -169,32 +168,22 @@ pub struct BadMeta;
 /// A meta in the order of nats-py, which always writes `deleted`.
 struct Python<'a>(&'a ObjectInfo);
 
-impl WriteFields for Python<'_> {
-    fn write_fields(&self, to: &mut Writer) {
-        let ObjectInfo {
-            name,
-            description,
-            headers,
-            metadata: _,
-            options,
-            bucket,
-            nuid,
-            size,
-            mtime,
-            chunks,
-            digest,
-            deleted,
-        } = self.0;
-        to.field("name", name).field("bucket", bucket).field("nuid", nuid).field("size", size);
-        to.field("mtime", mtime).field("chunks", chunks).some("digest", digest);
-        to.field("deleted", deleted).some("description", description).some("headers", headers);
-        to.some("options", options);
-    }
-}
-
-impl ToJson for Python<'_> {
-    fn write(&self, to: &mut Writer) {
-        to.object(self);
+impl Serialize for Python<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let info = self.0;
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("name", &info.name)?;
+        map.serialize_entry("bucket", &info.bucket)?;
+        map.serialize_entry("nuid", &info.nuid)?;
+        map.serialize_entry("size", &info.size)?;
+        map.serialize_entry("mtime", &info.mtime)?;
+        map.serialize_entry("chunks", &info.chunks)?;
+        serialize_unless_default(&mut map, "digest", &info.digest)?;
+        map.serialize_entry("deleted", &info.deleted)?;
+        serialize_unless_default(&mut map, "description", &info.description)?;
+        serialize_unless_default(&mut map, "headers", &info.headers)?;
+        serialize_unless_default(&mut map, "options", &info.options)?;
+        map.end()
     }
 }
 
@@ -282,6 +271,7 @@ mod tests {
             assert_eq!(ObjectInfo::read(text.as_bytes(), Dialect::Go), Err(BadMeta));
         }
         assert_eq!(ObjectInfo::read(b"not JSON", Dialect::Python), Err(BadMeta));
+        assert_eq!(ObjectInfo::read(b"[]", Dialect::Python), Err(BadMeta));
     }
 
     #[test]

@@ -1,13 +1,16 @@
 //! The operations on object stores, as data.
 
+use serde::{Deserialize, Serialize};
+
 use crate::client::Dialect;
-use crate::nats::json::{self, ToJson, as_json, words};
+use crate::nats::go_json::is_default;
 
 use super::content::{Content, MAX_SIZE};
 use super::{BucketConfig, CHUNK_SIZE, Link, ObjectMeta, name};
 
 /// The kinds of operations on object stores.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum OpKind {
     /// Create a bucket.
     Add,
@@ -36,52 +39,53 @@ pub enum OpKind {
     Link,
 }
 
-words! {
-    OpKind: "add" Add, "remove" Remove, "status" Status, "seal" Seal, "put" Put, "get" Get, "info" Info,
-    "list" List, "watch" Watch, "delete" Delete, "update" Update, "link" Link,
-}
-
 /// An operation on an object store. Fields that its kind does not need are ignored.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Op {
     /// The kind of operation.
     pub act: OpKind,
     /// The bucket.
     pub bucket: String,
     /// The object.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// The description of an object that is put or changed. In an update, its name, if any, becomes the
     /// object's new name.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub meta: Option<Box<ObjectMeta>>,
     /// The content to put.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub content: Option<Content>,
     /// The target of a link.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub link: Option<Link>,
     /// The configuration of a bucket to create.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub config: Option<Box<BucketConfig>>,
     /// True to include a deleted object, which has no content.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub show_deleted: bool,
     /// True if lists and watches leave out deleted objects. By default nats-py includes them, the CLI does
     /// not.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub ignore_deletes: bool,
     /// True if a watch starts with all stored metas instead of the last of each object; these are the same,
     /// as each meta replaces the previous one.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub history: bool,
     /// True if a watch delivers new changes only.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub updates: bool,
     /// True if the caller has already looked up the bucket.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub bound: bool,
     /// The library to behave like.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub dialect: Dialect,
     /// The JetStream domain of the bucket.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
-}
-
-as_json! {
-    strict Op;
-    act required, bucket required, name omitempty, meta omitempty, content omitempty, link omitempty,
-    config omitempty, show_deleted omitempty, ignore_deletes omitempty, history omitempty,
-    updates omitempty, bound omitempty, dialect omitempty, domain omitempty,
 }
 
 impl Op {
@@ -109,14 +113,6 @@ impl Op {
     pub fn new_name(&self) -> &str {
         let name = self.meta.as_ref().map(|meta| meta.name.as_str());
         name.filter(|name| !name.is_empty()).unwrap_or(&self.name)
-    }
-
-    /// Returns a request's body as the library writes it: Go escapes HTML characters.
-    pub(in crate::client) fn text(&self, value: &dyn ToJson) -> String {
-        match self.dialect {
-            Dialect::Python => json::text(value),
-            Dialect::Go => json::go_text(value),
-        }
     }
 
     /// Returns the chunk size in bytes for an object to put.
@@ -178,12 +174,12 @@ mod tests {
             r#""act":"link","bucket":"b","name":"n","link":{"bucket":"c","name":"m"}"#,
         ] {
             let text = format!("{{{rest}}}");
-            let op: Op = json::read(text.as_bytes()).expect(&text);
-            assert_eq!(json::text(&op), text);
+            let op: Op = serde_json::from_str(&text).expect(&text);
+            assert_eq!(serde_json::to_string(&op).unwrap(), text);
             assert_eq!(op.check(), Ok(()));
         }
         for wrong in [r#"{"bucket":"b"}"#, r#"{"act":"eat","bucket":"b"}"#] {
-            assert!(json::read::<Op>(wrong.as_bytes()).is_err(), "{wrong}");
+            assert!(serde_json::from_str::<Op>(wrong).is_err(), "{wrong}");
         }
     }
 

@@ -1,13 +1,15 @@
 //! The scripts of key-value operations, one for each kind, with the requests of the real clients. Reads and
 //! buckets are here, writes in `kv_writes`.
 
+use serde::de::DeserializeOwned;
+use serde_json::json;
+
 use crate::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation};
 use crate::client::{Call, Deliver, Dialect, Outcome, ReadOptions};
 use crate::kernel::Span;
 use crate::nats::Message;
 use crate::nats::api::response::{Got as Stored, List, Nothing};
 use crate::nats::api::{ApiError, StreamInfo};
-use crate::nats::json::{self, FromJson};
 
 use super::{Script, StepResult, Stop, kv_writes as writes};
 
@@ -52,13 +54,11 @@ pub(super) struct BoundBucket {
 }
 
 /// Parses an answer of the API.
-pub(super) fn answer<T: FromJson>(message: &Message) -> Result<T> {
-    let body = json::parse(&message.payload).map_err(|_| KvError::Unreadable)?;
-    if let Some(error) = body.get("error") {
-        let error = ApiError::from_json(error).map_err(|_| KvError::Unreadable)?;
+pub(super) fn answer<T: DeserializeOwned>(message: &Message) -> Result<T> {
+    if let Some(error) = ApiError::in_answer(&message.payload) {
         return Err(KvError::Api(error));
     }
-    T::from_json(&body).map_err(|_| KvError::Unreadable)
+    serde_json::from_slice(&message.payload).map_err(|_| KvError::Unreadable)
 }
 
 /// Looks up a bucket, as `js.key_value` does: an application with nats-py once, the CLI for every command.
@@ -134,7 +134,7 @@ fn status(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
 fn buckets(script: &mut Script<'_>) -> StepResult<KvResult> {
     let mut buckets: Vec<StreamInfo> = Vec::new();
     loop {
-        let body = format!(r#"{{"offset":{},"subject":"$KV.*.>"}}"#, buckets.len());
+        let body = json!({ "offset": buckets.len(), "subject": "$KV.*.>" }).to_string();
         let page: List = answer(script.api("STREAM.LIST", body)?)?;
         let streams = page.streams.unwrap_or_default();
         let over = streams.is_empty();
@@ -158,7 +158,7 @@ pub(super) fn entry(
     let (stream, subject) = (op.stream(), format!("{}{key}", known.reads));
     // Both clients treat revision 0 as the last one.
     let revision = revision.filter(|revision| *revision > 0);
-    let by_seq = revision.map(|revision| format!("{{\"seq\":{revision}}}"));
+    let by_seq = revision.map(|revision| json!({ "seq": revision }).to_string());
     let found = if known.direct {
         let (endpoint, body) = match by_seq {
             Some(body) => (format!("DIRECT.GET.{stream}"), body),
@@ -175,7 +175,7 @@ pub(super) fn entry(
             None => Entry::direct(message, op.dialect),
         }
     } else {
-        let body = by_seq.unwrap_or_else(|| format!("{{\"last_by_subj\":\"{subject}\"}}"));
+        let body = by_seq.unwrap_or_else(|| json!({ "last_by_subj": subject }).to_string());
         let message = script.api(&format!("STREAM.MSG.GET.{stream}"), body)?;
         match answer::<Stored>(message) {
             Ok(stored) => stored.message.and_then(|raw| Entry::raw(&raw, op.dialect)),

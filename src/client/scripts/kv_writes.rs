@@ -1,5 +1,7 @@
 //! The writes to a key: messages to its subject, whose headers tell the kind of change.
 
+use serde_json::json;
+
 use crate::client::kv::{KvError, KvResult, Op, OpKind, Operation};
 use crate::client::{Deliver, Dialect, Draft};
 use crate::kernel::Span;
@@ -118,8 +120,10 @@ pub(super) fn purge_deletes(op: &Op, script: &mut Script<'_>) -> StepResult<KvRe
         }
         let age = entry.created.map(|created| script.now.since(created));
         let old = older_than == Span::ZERO || age.is_some_and(|age| age > older_than);
-        let keep = if old { "" } else { ",\"keep\":1" };
-        let body = format!("{{\"filter\":\"{}{}\"{keep}}}", known.reads, entry.key);
+        let filter = format!("{}{}", known.reads, entry.key);
+        let body =
+            if old { json!({ "filter": filter }) } else { json!({ "filter": filter, "keep": 1 }) };
+        let body = body.to_string();
         let answered = script.api(&format!("STREAM.PURGE.{}", op.stream()), body)?;
         answer::<Nothing>(answered)?;
         purged += 1;

@@ -3,7 +3,8 @@
 //! Each sends the same messages as nats-py 2.16 or nats.go, in the same order; [`Op::dialect`] selects
 //! between them.
 
-use serde_json::{Map, Value};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
 
 use crate::client::object::{
     ObjectError, ObjectInfo, ObjectOptions, ObjectResult, Op, OpKind, name, written_time,
@@ -13,8 +14,6 @@ use crate::kernel::{Span, Time};
 use crate::nats::Message;
 use crate::nats::api::response::{Got, Names, decoded};
 use crate::nats::api::{ApiError, Stamp, StreamInfo, to_json_text};
-use crate::nats::json::{self, FromJson};
-use crate::nats::time::parse_rfc3339;
 
 use super::{Script, StepResult, Stop, object_transfer as transfer};
 
@@ -23,9 +22,7 @@ pub(super) type Part<T> = StepResult<Result<T, ObjectError>>;
 
 /// Returns the body of a request with one field.
 fn body(op: &Op, field: &str, value: &str) -> String {
-    let mut body = Map::new();
-    body.insert(field.to_owned(), Value::from(value));
-    op.text(&body)
+    op.dialect.to_json(&json!({ field: value }))
 }
 
 /// Runs the script of an operation.
@@ -67,15 +64,13 @@ fn bind(op: &Op, script: &mut Script<'_>) -> StepResult<()> {
 }
 
 /// Parses an answer of the API, which may be an error.
-pub(super) fn answer<T: FromJson>(reply: &Message) -> Result<T, ObjectError> {
-    let value = json::parse(&reply.payload).unwrap_or_default();
-    let error = value.get("error").and_then(|error| ApiError::from_json(error).ok());
-    match error {
+pub(super) fn answer<T: DeserializeOwned>(reply: &Message) -> Result<T, ObjectError> {
+    match ApiError::in_answer(&reply.payload) {
         Some(error) if error == ApiError::STREAM_NOT_FOUND => Err(ObjectError::BucketNotFound),
         Some(error) if error == ApiError::STREAM_NAME_EXISTS => Err(ObjectError::BucketExists),
         Some(error) if error == ApiError::NO_MESSAGE_FOUND => Err(ObjectError::NotFound),
         Some(error) => Err(ObjectError::Api(error)),
-        None => T::from_json(&value).map_err(|_| ObjectError::BadAnswer),
+        None => serde_json::from_slice(&reply.payload).map_err(|_| ObjectError::BadAnswer),
     }
 }
 
@@ -144,7 +139,7 @@ fn last(op: &Op, script: &mut Script<'_>, bucket: &str, subject: &str) -> Part<(
 }
 
 fn time(text: &str) -> Option<Time> {
-    Stamp::from_json(&Value::from(text)).ok()?.0.filter(|_| parse_rfc3339(text).is_some())
+    Stamp::read(text)
 }
 
 /// Returns the name of the stream with a subject: libraries request it before they subscribe.

@@ -424,7 +424,7 @@ fn a_backup_and_a_restore_are_the_same_after_writing_and_reading() {
     change.insert("num_replicas".to_owned(), serde_json::Value::from(1));
     let restore = Call::Restore { directory: "/backups/s".to_owned(), change, domain: None };
     for call in [backup, restore] {
-        let text = crate::nats::json::text(&call);
-        assert_eq!(crate::nats::json::read(text.as_bytes()), Ok(call), "{text}");
+        let text = serde_json::to_string(&call).unwrap();
+        assert_eq!(serde_json::from_str(&text).ok(), Some(call), "{text}");
     }
 }

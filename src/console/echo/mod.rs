@@ -5,7 +5,6 @@ mod fault;
 mod line_builder;
 
 use crate::client::{Answer, Call, Deliver};
-use crate::nats::json;
 use crate::world::Input;
 
 use bucket::{kv, object};
@@ -96,7 +95,7 @@ fn command(call: &Call) -> Option<String> {
             if change.keys().any(|field| field != "num_replicas") {
                 return None;
             }
-            let replicas = change.get("num_replicas").map(|replicas| json::text(replicas));
+            let replicas = change.get("num_replicas").map(ToString::to_string);
             words.add("stream").add("restore").add(directory);
             words.flag("--replicas", replicas.as_deref());
         }
@@ -127,8 +126,8 @@ fn api(subject: &str, body: &str) -> String {
             words.add("stream").add("purge").add(stream).add("-f");
         }
         ["STREAM", "MSG", "DELETE", stream] => {
-            let body = json::parse(body.as_bytes()).ok();
-            let seq = body.and_then(|body| Some(json::text(body.get("seq")?)));
+            let body = serde_json::from_str::<serde_json::Value>(body).ok();
+            let seq = body.and_then(|body| Some(body.get("seq")?.to_string()));
             words.add("stream").add("rmm").add(stream).flag("", seq.as_deref()).add("-f");
         }
         ["STREAM", "LEADER", "STEPDOWN", stream] if body.is_empty() => {

@@ -1,8 +1,9 @@
 //! Flags in the line. Several fields may belong to one: an origin is written as JSON, a header as `name:value`.
 
+use serde_json::json;
+
 use crate::console::commands::Kind;
 use crate::console::echo::LineBuilder;
-use crate::nats::json;
 
 use super::field::{Field, FieldKind};
 
@@ -51,23 +52,16 @@ fn origin<'a>(part: impl Fn(&str) -> &'a str) -> String {
     if domain.is_empty() && filter.is_empty() && transform.is_empty() {
         return name.to_owned();
     }
-    let mut settings = String::new();
-    let mut set = |before: &str, value: &str| {
-        settings.push_str(before);
-        settings.push_str(&json::text(&value));
-    };
+    let mut settings = json!({ "name": name });
     if !domain.is_empty() {
-        set(r#","domain":"#, domain);
+        settings["domain"] = domain.into();
     }
-    if !filter.is_empty() && transform.is_empty() {
-        set(r#","filter_subject":"#, filter);
-    }
-    set(r#","name":"#, name);
+    // The server takes a filter or transforms, not both. A transform has its own filter.
     if !transform.is_empty() {
-        // The server takes a filter or transforms, not both. A transform has its own filter.
-        set(r#","subject_transforms":[{"dest":"#, transform);
-        set(r#","src":"#, if filter.is_empty() { ">" } else { filter });
-        settings.push_str("}]");
+        let src = if filter.is_empty() { ">" } else { filter };
+        settings["subject_transforms"] = json!([{ "src": src, "dest": transform }]);
+    } else if !filter.is_empty() {
+        settings["filter_subject"] = filter.into();
     }
-    format!("{{{}}}", settings.trim_start_matches(','))
+    settings.to_string()
 }

@@ -1,16 +1,18 @@
 //! `nats account info`: the connection, and the account's use of JetStream.
 
+use serde::Deserialize;
+
 use crate::console::columns::Columns;
 use crate::console::format::{comma, ibytes};
 use crate::console::plan::Invocation;
 
 use crate::nats::api::AccountLimits;
-use crate::nats::json::as_json;
 
 use super::{Run, ScriptResult};
 
 /// The part of the API's answer that is shown.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 struct Account {
     memory: u64,
     storage: u64,
@@ -18,11 +20,6 @@ struct Account {
     consumers: u64,
     domain: String,
     limits: AccountLimits,
-}
-
-as_json! {
-    read Account;
-    memory, storage, streams, consumers, domain, limits,
 }
 
 /// `nats account info`

@@ -1,12 +1,14 @@
 //! Advisories and metrics of JetStream as `nats events` prints them.
 
+use serde::Deserialize;
+
 use crate::console::format::{capitalized, clock};
 use crate::nats::api::Stamp;
-use crate::nats::json::{self, as_json};
 use crate::nats::time::go_duration;
 
 /// The fields of all kinds of events; each kind has some of them.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 struct Event {
     r#type: String,
     id: String,
@@ -36,27 +38,17 @@ struct Event {
     response: String,
 }
 
-as_json! {
-    read Event;
-    r#type, id, timestamp, stream, consumer, action, leader, cluster, replicas, stream_seq,
-    consumer_seq, deliveries, ack_time, reason, domain, account, paused, pause_until, group,
-    pinned_id, batch, server, client, subject, request, response,
-}
-
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 struct Peer {
     name: String,
     current: bool,
     active: u64,
 }
 
-as_json! {
-    read Peer;
-    name, current, active,
-}
-
 /// The client that made an API request.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 struct Audit {
     host: String,
     id: u64,
@@ -66,14 +58,9 @@ struct Audit {
     ver: String,
 }
 
-as_json! {
-    read Audit;
-    host, id, acc, name, lang, ver,
-}
-
 /// Formats an event on one line; none if its kind is unknown.
 pub(super) fn compact(json: &[u8]) -> Option<String> {
-    let event: Event = json::read(json).ok()?;
+    let event: Event = serde_json::from_slice(json).ok()?;
     let Event { stream, consumer, stream_seq, deliveries, leader, .. } = &event;
     let peers = event.replicas.len();
     let of = format!("{stream} ({stream_seq}) > {consumer}");
@@ -142,7 +129,7 @@ pub(super) fn compact(json: &[u8]) -> Option<String> {
 
 /// Formats an event with all its fields, over several lines; none if its kind is unknown.
 pub(super) fn extended(json: &[u8]) -> Option<Vec<String>> {
-    let event: Event = json::read(json).ok()?;
+    let event: Event = serde_json::from_slice(json).ok()?;
     let title = match kind(&event)? {
         "stream_action" => format!("Stream {} Action", capitalized(&event.action)),
         "consumer_action" => format!("Consumer {} Action", capitalized(&event.action)),

@@ -5,10 +5,11 @@
 
 use std::collections::BTreeMap;
 
+use serde::Deserialize;
+
 use crate::console::plan::Invocation;
 use crate::nats::api::response::Success;
 use crate::nats::api::{ClusterInfo, Placement};
-use crate::nats::json::as_json;
 
 use super::cluster::step_down_body;
 use super::{Run, ScriptResult, consumer, stream_find};
@@ -168,16 +169,16 @@ fn share(leads: usize, servers: usize) -> usize {
 
 /// Checks that the servers support a preferred leader, as the CLI does first.
 fn understands_preferences(run: &mut Run<'_>, doing: &str) -> ScriptResult {
-    #[derive(Default)]
+    #[derive(Default, Deserialize)]
+    #[serde(default)]
     struct Api {
         level: u64,
     }
-    #[derive(Default)]
+    #[derive(Default, Deserialize)]
+    #[serde(default)]
     struct Account {
         api: Api,
     }
-    as_json! { read Api; level }
-    as_json! { read Account; api }
     let told: Result<Account, String> = run.api("INFO", "")?;
     let known = run.check("", told)?;
     if known.api.level < 1 {

@@ -1,11 +1,13 @@
 //! `nats stream cluster …`
 
+use serde::Serialize;
+use serde_json::json;
+
 use crate::console::format::quoted;
 use crate::console::plan::Invocation;
 use crate::kernel::Span;
 use crate::nats::api::response::Success;
 use crate::nats::api::{Placement, to_json_text};
-use crate::nats::json::as_json;
 use crate::nats::time::go_duration;
 
 use super::show::stream;
@@ -69,10 +71,10 @@ pub(crate) fn peer_remove(run: &mut Run<'_>, line: &Invocation) -> ScriptResult 
             "removing the only peer on a stream will result in data loss, use --force to force";
         return Err(run.fail(why));
     }
-    let peer = quoted(line.arg(1).unwrap_or_default());
+    let peer = line.arg(1).unwrap_or_default();
+    let (body, peer) = (json!({ "peer": peer }).to_string(), quoted(peer));
     run.log(run.at(), format!("Removing peer {peer}"));
-    let done: Result<Success, String> =
-        run.api(&format!("STREAM.PEER.REMOVE.{name}"), format!("{{\"peer\":{peer}}}"))?;
+    let done: Result<Success, String> = run.api(&format!("STREAM.PEER.REMOVE.{name}"), body)?;
     run.check("", done)?;
     run.log(run.at(), format!("Requested removal of peer {peer}"));
     Ok(())
@@ -90,12 +92,9 @@ pub(super) fn preferred(line: &Invocation) -> String {
 
 /// Returns the body of a step-down request with a placement.
 pub(super) fn step_down_body(placement: Placement) -> String {
+    #[derive(Serialize)]
     struct Body {
         placement: Placement,
-    }
-    as_json! {
-        written Body;
-        placement,
     }
     to_json_text(&Body { placement })
 }

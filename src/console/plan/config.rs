@@ -3,13 +3,13 @@
 use crate::console::format::comma;
 use crate::console::plan::Invocation;
 use crate::kernel::Span;
-use serde_json::Value;
+use crate::nats::go_json;
+use serde::Deserialize;
 
 use crate::nats::api::{
     Compression, Discard, External, PersistMode, Placement, Republish, Retention, Storage,
     StreamConfig, StreamSource, SubjectTransform,
 };
-use crate::nats::json::{self, FromJson};
 
 /// The CLI's errors if one flag of a pair is missing.
 const REPUBLISH: &str = "must specify both --republish-source and --republish-destination";
@@ -185,11 +185,15 @@ fn origin(text: &str) -> Result<StreamSource, String> {
         return Ok(StreamSource { name: text.to_owned(), ..StreamSource::default() });
     }
     let wrong = |why| format!("invalid stream source {text}: {why}");
-    let mut value = json::parse(text.as_bytes()).map_err(wrong)?;
-    let fields = value.as_object_mut();
-    let domain = fields.and_then(|fields| fields.remove("domain"));
-    let mut source = StreamSource::from_json(&value).map_err(wrong)?;
-    if let Some(domain) = domain.as_ref().and_then(Value::as_str) {
+    #[derive(Default, Deserialize)]
+    #[serde(default, rename = "nats.StreamSource")]
+    struct Origin {
+        #[serde(rename = "$embedded")]
+        source: StreamSource,
+        domain: Option<String>,
+    }
+    let Origin { mut source, domain } = go_json::from_slice(text.as_bytes()).map_err(wrong)?;
+    if let Some(domain) = domain {
         let api = format!("$JS.{domain}.API");
         source.external = Some(External { api, ..source.external.unwrap_or_default() });
     }

@@ -2,14 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use serde_json::{Map, Value};
-
-use crate::nats::json::{ToJson, text, to_value};
+use serde::Serialize;
+use serde_json::{Map, Value, json};
 
 use super::Run;
 
 /// Prints the changes that an edit would make, and returns whether there are any.
-pub(super) fn print_differences(run: &mut Run<'_>, old: &dyn ToJson, new: &dyn ToJson) -> bool {
+pub(super) fn print_differences<T: Serialize>(run: &mut Run<'_>, old: &T, new: &T) -> bool {
     let differences = differences(old, new);
     if differences.is_empty() {
         run.print("No difference in configuration");
@@ -22,8 +21,8 @@ pub(super) fn print_differences(run: &mut Run<'_>, old: &dyn ToJson, new: &dyn T
 
 /// Returns the fields in which two configurations differ. The CLI shows them in Go's struct syntax; here they
 /// have their names in the API.
-fn differences(old: &dyn ToJson, new: &dyn ToJson) -> Vec<String> {
-    let fields = |config| match to_value(config) {
+fn differences<T: Serialize>(old: &T, new: &T) -> Vec<String> {
+    let fields = |config| match json!(config) {
         Value::Object(fields) => fields,
         _ => Map::new(),
     };
@@ -33,8 +32,8 @@ fn differences(old: &dyn ToJson, new: &dyn ToJson) -> Vec<String> {
     for name in names {
         let (before, after) = (old.get(name), new.get(name));
         if before != after {
-            lines.extend(before.map(|value| format!("-  {name}: {}", text(value))));
-            lines.extend(after.map(|value| format!("+  {name}: {}", text(value))));
+            lines.extend(before.map(|value| format!("-  {name}: {value}")));
+            lines.extend(after.map(|value| format!("+  {name}: {value}")));
         }
     }
     lines

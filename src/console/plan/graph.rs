@@ -1,10 +1,11 @@
 //! `nats stream graph` and `nats consumer graph`: activity, drawn second by second.
 
+use serde::Deserialize;
+
 use crate::client::Outcome;
 use crate::console::chart::{Unit, chart};
 use crate::console::plan::Invocation;
 use crate::kernel::{Span, Time};
-use crate::nats::json::as_json;
 
 use super::run::decode;
 use super::{Run, ScriptResult, consumer, stream};
@@ -17,7 +18,8 @@ const WIDTH: usize = 60;
 const MOST: usize = 300;
 
 /// The part of a stream's or consumer's info that is drawn.
-#[derive(Default)]
+#[derive(Default, Deserialize)]
+#[serde(default)]
 struct InfoSample {
     state: State,
     num_pending: u64,
@@ -27,7 +29,8 @@ struct InfoSample {
 }
 
 /// The part of a stream's state that is drawn.
-#[derive(Default)]
+#[derive(Default, Deserialize)]
+#[serde(default)]
 struct State {
     messages: u64,
     first_seq: u64,
@@ -35,14 +38,11 @@ struct State {
 }
 
 /// A position of a consumer.
-#[derive(Default)]
+#[derive(Default, Deserialize)]
+#[serde(default)]
 struct Sequence {
     consumer_seq: u64,
 }
-
-as_json! { read InfoSample; state, num_pending, num_ack_pending, delivered, ack_floor }
-as_json! { read State; messages, first_seq, last_seq }
-as_json! { read Sequence; consumer_seq }
 
 /// A chart: its caption, whether it shows the number's growth per second or the number itself, and the
 /// number.

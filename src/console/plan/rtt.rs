@@ -1,10 +1,10 @@
 //! `nats rtt`: the round-trip time to the client's server.
 
+use serde::Serialize;
+
 use crate::client::{Call, Outcome};
 use crate::console::format::pretty_json;
 use crate::console::plan::Invocation;
-use crate::nats::api::to_json_text;
-use crate::nats::json::as_json;
 use crate::nats::time::go_duration;
 
 use super::run::describe_failure;
@@ -12,13 +12,10 @@ use super::{Run, ScriptResult, Stop};
 
 /// `nats rtt`
 pub(crate) fn rtt(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    #[derive(Serialize)]
     struct Measured<'a> {
         url: &'a str,
         rtt: u64,
-    }
-    as_json! {
-        written Measured<'_>;
-        url, rtt,
     }
     let times = line.arg(0).and_then(|n| n.parse().ok()).unwrap_or(5u64).clamp(1, 100);
     let mut all = 0;
@@ -38,7 +35,7 @@ pub(crate) fn rtt(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let url = format!("nats://{}:{}", known("@server"), known("@port"));
     if line.on("json") {
         let measured = [Measured { url: &url, rtt: mean }];
-        run.print_all(pretty_json(&to_json_text(&measured)));
+        run.print_all(pretty_json(&measured));
     } else {
         run.print(format!("{url}:"));
         run.print("");

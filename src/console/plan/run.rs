@@ -6,6 +6,8 @@
 //! ends early ([`Stop::Waiting`]); if the next operation has not been issued yet, the script returns it
 //! ([`Stop::Ask`]). So a script of several steps reads like blocking code.
 
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::client::{Call, Dialect, Draft, OpId, Outcome};
@@ -14,7 +16,6 @@ use crate::console::line::Line;
 use crate::kernel::{Span, Time};
 use crate::nats::Message;
 use crate::nats::api::ApiError;
-use crate::nats::json::{self, FromJson, JsonError};
 
 /// The reason why a script ended early.
 #[derive(Debug)]
@@ -202,7 +203,7 @@ impl<'a> Run<'a> {
     }
 
     /// Calls the JetStream API. The inner error is one that the CLI would print.
-    pub(crate) fn api<T: FromJson>(
+    pub(crate) fn api<T: DeserializeOwned>(
         &mut self,
         endpoint: &str,
         body: impl Into<String>,
@@ -245,15 +246,16 @@ impl<'a> Run<'a> {
 }
 
 /// Reads an answer of the API, which may be an error.
-pub(super) fn decode<T: FromJson>(reply: &Message) -> Result<T, String> {
+pub(super) fn decode<T: DeserializeOwned>(reply: &Message) -> Result<T, String> {
     let answer = answer(reply)?;
-    T::from_json(&answer).map_err(|why| why.to_string())
+    T::deserialize(answer).map_err(|why| why.to_string())
 }
 
 fn answer(reply: &Message) -> Result<Value, String> {
-    let told = |why: JsonError| why.to_string();
-    let answer = json::parse(&reply.payload).map_err(told)?;
-    let error = answer.get("error").map(Option::<ApiError>::from_json).transpose().map_err(told)?;
+    let told = |why: serde_json::Error| why.to_string();
+    let answer = serde_json::from_slice::<Value>(&reply.payload).map_err(told)?;
+    let error =
+        answer.get("error").map(Option::<ApiError>::deserialize).transpose().map_err(told)?;
     error.flatten().map_or(Ok(answer), |error| Err(error.to_string()))
 }
 

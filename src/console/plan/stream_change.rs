@@ -1,10 +1,11 @@
 //! `nats stream add`, `edit`, `seal`, `rm`, `purge` and `rmm`.
 
+use serde::Serialize;
+
 use crate::console::format::pretty_json;
 use crate::console::plan::Invocation;
 use crate::nats::api::response::{Purged, Success};
 use crate::nats::api::{StreamConfig, StreamInfo, to_json_text};
-use crate::nats::json::as_json;
 
 use super::config::{apply, defaults};
 use super::differences::print_differences;
@@ -106,12 +107,15 @@ pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 
 /// `nats stream purge`
 pub(crate) fn purge(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    #[derive(Serialize)]
     struct Body<'a> {
+        #[serde(skip_serializing_if = "Option::is_none")]
         seq: Option<i64>,
+        #[serde(skip_serializing_if = "Option::is_none")]
         filter: Option<&'a str>,
+        #[serde(skip_serializing_if = "Option::is_none")]
         keep: Option<i64>,
     }
-    as_json! { written Body<'_>; seq omitempty, filter omitempty, keep omitempty }
     let stream = pick(run, line, "could not purge Stream")?;
     confirm(run, line)?;
     let given = |flag| line.number(flag).filter(|n| *n > 0);
@@ -134,12 +138,9 @@ pub(crate) fn purge(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 
 /// `nats stream rmm`
 pub(crate) fn rmm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    #[derive(Serialize)]
     struct Body {
         seq: u64,
-    }
-    as_json! {
-        written Body;
-        seq,
     }
     let Some(seq) = line.arg(1).and_then(|id| id.parse().ok()).filter(|seq| *seq > 0) else {
         let stop = run.fail("positive message ID required");
@@ -174,7 +175,7 @@ fn update(run: &mut Run<'_>, line: &Invocation, name: &str, config: &StreamConfi
 
 fn print_info(run: &mut Run<'_>, line: &Invocation, info: &StreamInfo, state_only: bool) {
     if line.on("json") {
-        run.print_all(pretty_json(&to_json_text(info)));
+        run.print_all(pretty_json(info));
     } else {
         run.print_all(show::stream(info, state_only));
     }

@@ -1,11 +1,12 @@
 //! `nats stream find` and `nats stream gaps`.
 
+use serde::Serialize;
+
 use crate::console::format::{comma, pretty_json};
 use crate::console::plan::Invocation;
 use crate::console::table::Table;
 use crate::kernel::Span;
 use crate::nats::api::{Stamp, StreamInfo, to_json_text};
-use crate::nats::json::as_json;
 
 use super::stream::{confirm, pick};
 use super::stream_list::{all, table};
@@ -63,12 +64,9 @@ fn matches(info: &StreamInfo, line: &Invocation) -> bool {
 
 /// `nats stream gaps`
 pub(crate) fn gaps(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    #[derive(Serialize)]
     struct Body {
         deleted_details: bool,
-    }
-    as_json! {
-        written Body;
-        deleted_details,
     }
     let name = pick(run, line, "could not load Stream")?.config.name.clone();
     // The real CLI reads the whole stream; the server's answer has the same information.
@@ -85,7 +83,7 @@ pub(crate) fn gaps(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     confirm(run, line)?;
     let gaps = runs(&deleted);
     if line.on("json") {
-        run.print_all(pretty_json(&to_json_text(&gaps)));
+        run.print_all(pretty_json(&gaps));
         return Ok(());
     }
     let (count, total) = (gaps.len() as u64, deleted.len() as u64);

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use unicode_width::UnicodeWidthStr;
+use serde::Serialize;
 
-use crate::nats::json::as_json;
+use unicode_width::UnicodeWidthStr;
 
 use crate::console::format::{comma, ibytes, pretty_json};
 use crate::console::plan::Invocation;
@@ -18,14 +18,11 @@ use super::stream::pick;
 use super::{Run, ScriptResult};
 
 /// The body of a request for a list.
+#[derive(Serialize)]
 struct ListBody<'a> {
     offset: usize,
+    #[serde(skip_serializing_if = "str::is_empty")]
     subject: &'a str,
-}
-
-as_json! {
-    written ListBody<'_>;
-    offset, subject omitempty,
 }
 
 /// `nats stream ls`
@@ -36,7 +33,7 @@ pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
             run.api("STREAM.NAMES", to_json_text(&ListBody { offset: 0, subject }))?;
         let names = run.check("", names)?.streams.unwrap_or_default();
         if line.on("json") {
-            run.print_all(pretty_json(&to_json_text(&names)));
+            run.print_all(pretty_json(&names));
         } else {
             run.print_all(names);
         }
@@ -45,7 +42,7 @@ pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let streams = all(run, subject)?;
     if line.on("json") {
         let names: Vec<&str> = streams.iter().map(|s| s.config.name.as_str()).collect();
-        run.print_all(pretty_json(&to_json_text(&names)));
+        run.print_all(pretty_json(&names));
         return Ok(());
     }
     if streams.is_empty() {
@@ -152,12 +149,9 @@ pub(crate) fn report(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 
 /// `nats stream subjects`
 pub(crate) fn subjects(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    #[derive(Serialize)]
     struct Body<'a> {
         subjects_filter: &'a str,
-    }
-    as_json! {
-        written Body<'_>;
-        subjects_filter,
     }
     let stream = pick(run, line, "could not load Stream")?;
     let name = &stream.config.name;
@@ -166,7 +160,7 @@ pub(crate) fn subjects(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.api(&format!("STREAM.INFO.{name}"), to_json_text(&Body { subjects_filter: filter }))?;
     let counts = run.check("", counted)?.state.subjects;
     if line.on("json") {
-        run.print_all(pretty_json(&to_json_text(&counts)));
+        run.print_all(pretty_json(&counts));
         return Ok(());
     }
     if counts.is_empty() {

@@ -1,6 +1,7 @@
 //! `nats stream info`, `state`, `get` and `view`.
 
 use bytes::Bytes;
+use serde::Serialize;
 
 use crate::console::format::{comma, go_time, pretty_json};
 use crate::console::plan::Invocation;
@@ -8,7 +9,7 @@ use crate::kernel::Time;
 use crate::nats::Headers;
 use crate::nats::api::response::{Got, RawMessage, decoded};
 use crate::nats::api::{ApiError, Moment, to_json_text};
-use crate::nats::json::as_json;
+use crate::nats::go_json::is_default;
 
 use super::message::{body, header_lines};
 use super::show::{ago, date, stream};
@@ -16,24 +17,23 @@ use super::stream::pick;
 use super::{Run, ScriptResult};
 
 /// The body of `STREAM.MSG.GET`.
-#[derive(Default)]
+#[derive(Default, Serialize)]
 struct GetBody<'a> {
+    #[serde(skip_serializing_if = "is_default")]
     seq: u64,
+    #[serde(skip_serializing_if = "str::is_empty")]
     last_by_subj: &'a str,
+    #[serde(skip_serializing_if = "str::is_empty")]
     next_by_subj: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
     start_time: Option<Moment>,
-}
-
-as_json! {
-    written GetBody<'_>;
-    seq omitempty, last_by_subj omitempty, next_by_subj omitempty, start_time omitempty,
 }
 
 /// `nats stream info` and `nats stream state`
 pub(crate) fn info(run: &mut Run<'_>, line: &Invocation, state_only: bool) -> ScriptResult {
     let info = pick(run, line, "could not request Stream info")?;
     if line.on("json") {
-        run.print_all(pretty_json(&to_json_text(&info)));
+        run.print_all(pretty_json(&info));
     } else {
         run.print_all(stream(&info, state_only));
     }
@@ -75,7 +75,7 @@ pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         }
     };
     if line.on("json") {
-        run.print_all(pretty_json(&to_json_text(&message)));
+        run.print_all(pretty_json(&message));
         return Ok(());
     }
     let RawMessage { subject, seq, time, .. } = &message;

@@ -1,5 +1,7 @@
 //! `nats sub` and `nats reply`: commands that run until they are interrupted.
 
+use serde::Serialize;
+
 use crate::client::{Call, Deliver, Delivery, Outcome};
 use crate::console::format::quoted;
 use crate::console::plan::Invocation;
@@ -7,7 +9,6 @@ use crate::kernel::Time;
 use crate::nats::Message;
 use crate::nats::api::response::Names;
 use crate::nats::api::to_json_text;
-use crate::nats::json::as_json;
 use crate::nats::time::rfc3339;
 
 use super::message::{header_lines, received};
@@ -60,12 +61,9 @@ fn ordered<'a>(
     line: &Invocation,
     subject: &str,
 ) -> ScriptResult<&'a OpView<'a>> {
+    #[derive(Serialize)]
     struct Body<'a> {
         subject: &'a str,
-    }
-    as_json! {
-        written Body<'_>;
-        subject,
     }
     let stream = match line.text("stream") {
         Some(stream) => stream.to_owned(),

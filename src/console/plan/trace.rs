@@ -9,7 +9,7 @@ use crate::console::plan::Invocation;
 use crate::kernel::{Span, Time};
 use crate::nats::api::Stamp;
 use crate::nats::time::go_duration;
-use crate::nats::{TRACE_DEST, TRACE_HOP, TRACE_ONLY, json};
+use crate::nats::{TRACE_DEST, TRACE_HOP, TRACE_ONLY};
 
 use super::publish::draft;
 use super::run::describe_failure;
@@ -49,8 +49,10 @@ pub(crate) fn trace(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         message.headers.push((TRACE_ONLY.to_owned(), "true".to_owned()));
     }
     let outcome = run.ask(Call::Publish { message, count: 1 })?;
-    let came =
-        printed.received.iter().filter_map(|(_, message)| json::parse(&message.payload).ok());
+    let came = printed
+        .received
+        .iter()
+        .filter_map(|(_, message)| serde_json::from_slice::<Value>(&message.payload).ok());
     let traces: Vec<Value> = came.collect();
     let first = traces.iter().find(|trace| hop(trace).is_empty());
     // Ctrl+C may have ended the subscription already.

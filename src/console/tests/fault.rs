@@ -4,7 +4,6 @@ use super::mirrors::two_regions;
 use super::*;
 use crate::console::{Change, Parsed, echo, parse};
 use crate::kernel::{ProcState, Ratio};
-use crate::nats::json;
 use crate::world::faults::{CRASH, FAULTS, LOSE_DISK};
 use crate::world::{Fault, Input, Topology};
 
@@ -106,8 +105,8 @@ fn every_fault_does_what_its_examples_say() {
             let line = format!("fault {line}");
             let Ok(Parsed::Run(read)) = parse(&line) else { panic!("{line}") };
             let Some(Ok(Change::Input(input))) = Change::read(&read) else { panic!("{line}") };
-            assert_eq!(json::text(&input), *text);
-            assert_eq!(json::read::<Input>(text.as_bytes()).as_ref(), Ok(&input));
+            assert_eq!(serde_json::to_string(&input).unwrap(), *text);
+            assert_eq!(serde_json::from_str::<Input>(text).ok().as_ref(), Some(&input));
             assert_eq!(echo(&input).as_deref(), Some(&*line));
             assert_eq!(console.done(&line), "");
             let states: Vec<String> = console.world.faults().iter().map(Fault::state).collect();

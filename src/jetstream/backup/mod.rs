@@ -16,8 +16,9 @@ use bytes::Bytes;
 use crate::jetstream::consumer::SavedConsumer;
 use crate::jetstream::store::{MessageStore, StoredMessage, Ttl};
 use crate::kernel::Time;
+use crate::nats::Headers;
 use crate::nats::api::{StreamConfig, StreamState, limit};
-use crate::nats::{Headers, json};
+use crate::nats::go_json;
 
 use archive::{Entry, Reader, write_entry};
 
@@ -54,11 +55,11 @@ impl Backup {
         let mut out = archive::MAGIC.to_vec();
         let at = unix(now);
         let state = StreamState { consumer_count: consumers.len() as u64, ..state.clone() };
-        let text = json::go_text(&state);
+        let text = go_json::to_json_text(&state);
         write_entry(&mut out, &Entry::about(STATE, at, text.as_bytes()));
         for consumer in consumers {
             let name = format!("{CONSUMERS}{}", consumer.config.name);
-            let text = json::go_text(consumer);
+            let text = go_json::to_json_text(consumer);
             write_entry(&mut out, &Entry::about(&name, at, text.as_bytes()));
         }
         for message in store.iter_from(0) {
@@ -88,7 +89,7 @@ impl Backup {
             return Err(BackupError("invalid stream state".to_owned()));
         }
         let state: StreamState =
-            json::read(first.payload).map_err(|why| BackupError(why.to_string()))?;
+            serde_json::from_slice(first.payload).map_err(|why| BackupError(why.to_string()))?;
         check_state(&state)?;
         let mut backup = Self { state, ..Self::default() };
         for _ in 0..backup.state.consumer_count {
@@ -162,7 +163,7 @@ fn consumer(entry: &Entry<'_>) -> Result<SavedConsumer> {
     let Some(name) = entry.name.strip_prefix(CONSUMERS) else {
         return Err(BackupError(format!("expected consumer, got \"{}\"", entry.name)));
     };
-    let mut saved: SavedConsumer = json::read(entry.payload)
+    let mut saved: SavedConsumer = serde_json::from_slice(entry.payload)
         .map_err(|why| BackupError(format!("failed to decode consumer \"{name}\" state: {why}")))?;
     name.clone_into(&mut saved.config.name);
     Ok(saved)

@@ -46,7 +46,7 @@ impl PullRequest {
             return Err((409, "Consumer is push based".to_owned()));
         }
         let bad = |text: &str| (400, format!("Bad Request - {text}"));
-        let request = NextRequest::decode(body).map_err(|error| bad(&error.0))?;
+        let request = NextRequest::decode(body).map_err(|error| bad(&error.to_string()))?;
         if request.idle_heartbeat > 0 && request.idle_heartbeat.saturating_mul(2) > request.expires
         {
             return Err(bad("heartbeat value too large"));

@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use serde_json::{Map as Object, Value};
+use serde::{Deserialize, Serialize, Serializer};
 
 use crate::jetstream::cow::CowMap;
 use crate::kernel::Time;
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo, remove_version};
-use crate::nats::json::{self, FromJson, Json, ToJson, Writer, as_json};
 
 use super::Consumer;
 use super::record::Record;
@@ -16,7 +15,7 @@ use super::sequence::{Pair, Pending};
 use super::settings::Settings;
 
 /// A consumer in a backup.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct SavedConsumer {
     /// Its configuration, always with its name.
     pub config: ConsumerConfig,
@@ -24,104 +23,42 @@ pub struct SavedConsumer {
     pub state: SavedState,
 }
 
-as_json! {
-    lenient SavedConsumer;
-    config required, state required,
-}
-
 /// The deliveries and acknowledgements of a consumer.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct SavedState {
     /// The last delivery.
     pub delivered: Pair,
     /// The ack floor: the last delivery up to which everything is acknowledged.
     pub ack_floor: Pair,
     /// The messages pending acknowledgement, by stream sequence.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(serialize_with = "sorted_as_strings")]
     pub pending: BTreeMap<u64, SavedPending>,
     /// The number of redeliveries, by stream sequence.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(serialize_with = "sorted_as_strings")]
     pub redelivered: BTreeMap<u64, u64>,
 }
 
 /// A message pending acknowledgement.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct SavedPending {
     /// The number of its first delivery.
+    #[serde(rename = "Sequence")]
     pub dseq: u64,
     /// The start of its ack wait, in nanoseconds since 1970.
+    #[serde(rename = "Timestamp")]
     pub unix_ns: i64,
 }
 
-impl ToJson for SavedState {
-    fn write(&self, to: &mut Writer) {
-        to.open().field("delivered", &self.delivered).field("ack_floor", &self.ack_floor);
-        // As in Go, the sequences are sorted as strings.
-        let pending: BTreeMap<String, SavedPending> = named(&self.pending);
-        let redelivered: BTreeMap<String, u64> = named(&self.redelivered);
-        to.some("pending", &pending).some("redelivered", &redelivered);
-        to.close();
-    }
-}
-
-fn named<T: Copy>(map: &BTreeMap<u64, T>) -> BTreeMap<String, T> {
-    map.iter().map(|(seq, value)| (seq.to_string(), *value)).collect()
-}
-
-impl FromJson for SavedState {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        let mut object = json::Object::of(from)?;
-        let o = &mut object;
-        let (delivered, ack_floor) = (o.take("delivered"), o.take("ack_floor"));
-        let pending: Option<Object<String, Value>> = o.take_or("pending", None);
-        let redelivered: Option<Object<String, Value>> = o.take_or("redelivered", None);
-        object.finish(false)?;
-        Ok(Self {
-            delivered,
-            ack_floor,
-            pending: numbered(pending.as_ref())?,
-            redelivered: numbered(redelivered.as_ref())?,
-        })
-    }
-}
-
-fn numbered<T: FromJson>(map: Option<&Object<String, Value>>) -> json::Result<BTreeMap<u64, T>> {
-    let mut numbered = BTreeMap::new();
-    for (seq, value) in map.into_iter().flatten() {
-        let wrong = |_| json::JsonError(format!("'{seq}' is no sequence"));
-        numbered.insert(seq.parse().map_err(wrong)?, T::from_json(value)?);
-    }
-    Ok(numbered)
-}
-
-impl ToJson for Pair {
-    fn write(&self, to: &mut Writer) {
-        to.open().field("consumer_seq", &self.dseq).field("stream_seq", &self.sseq).close();
-    }
-}
-
-impl FromJson for Pair {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        let mut object = json::Object::of(from)?;
-        let dseq = object.take_or("consumer_seq", 0);
-        let sseq = object.take_or("stream_seq", 0);
-        object.finish(false)?;
-        Ok(Self { dseq, sseq })
-    }
-}
-
-impl ToJson for SavedPending {
-    fn write(&self, to: &mut Writer) {
-        to.open().field("Sequence", &self.dseq).field("Timestamp", &self.unix_ns).close();
-    }
-}
-
-impl FromJson for SavedPending {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        let mut object = json::Object::of(from)?;
-        let dseq = object.take_or("Sequence", 0);
-        let unix_ns = object.take_or("Timestamp", 0);
-        object.finish(false)?;
-        Ok(Self { dseq, unix_ns })
-    }
+/// Serializes a map as Go does, with its keys sorted as strings.
+fn sorted_as_strings<T: Serialize, S: Serializer>(
+    map: &BTreeMap<u64, T>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    let sorted: BTreeMap<_, _> = map.iter().map(|(seq, value)| (seq.to_string(), value)).collect();
+    sorted.serialize(serializer)
 }
 
 /// The beginning of the simulation, in nanoseconds since 1970.

@@ -1,15 +1,20 @@
 //! Positions of a consumer, and the rule that moves its ack floor; the record and the leader share them.
 
+use serde::{Deserialize, Serialize};
+
 use crate::jetstream::cow::CowMap;
 use crate::kernel::Time;
 use crate::nats::api::{SequenceInfo, Stamp};
 
 /// A position: the number of a delivery, and a sequence of the stream.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Pair {
     /// The number of the delivery.
+    #[serde(rename = "consumer_seq")]
     pub dseq: u64,
     /// The sequence in the stream.
+    #[serde(rename = "stream_seq")]
     pub sseq: u64,
 }
 

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::kernel::{Rng, Time};
 use crate::nats::api::{
     AckPolicy, ApiError, ConsumerConfig, DeliverPolicy, Moment, ReplayPolicy, to_json,
 };
-use crate::nats::json::{self, FromJson, as_json};
 use crate::nats::{Headers, Message, Subject};
 
 use super::{ANSWER_WAIT, CHECK, Kind, Phase, RESET_WAIT, Sourcing};
@@ -53,15 +53,11 @@ pub enum Answered {
 }
 
 /// The body of the request.
+#[derive(Serialize)]
 struct Request {
     stream_name: String,
     config: ConsumerConfig,
     action: String,
-}
-
-as_json! {
-    written Request;
-    stream_name, config, action,
 }
 
 impl Sourcing {
@@ -249,9 +245,9 @@ struct Told {
 }
 
 fn read(payload: &Bytes) -> Result<Told, ApiError> {
-    let value = json::parse(payload).unwrap_or(Value::Null);
+    let value = serde_json::from_slice::<Value>(payload).unwrap_or(Value::Null);
     if let Some(error) = value.get("error") {
-        return Err(ApiError::from_json(error).unwrap_or(ApiError::BAD_REQUEST));
+        return Err(ApiError::deserialize(error).unwrap_or(ApiError::BAD_REQUEST));
     }
     let number = |of: Option<&Value>, key: &str| {
         of.and_then(|of| of.get(key)).and_then(Value::as_u64).unwrap_or(0)

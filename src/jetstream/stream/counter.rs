@@ -2,10 +2,10 @@
 
 use bytes::Bytes;
 use num_bigint::BigInt;
+use serde_json::json;
 
 use super::Stream;
 use crate::jetstream::store::StoredMessage;
-use crate::nats::json;
 
 /// The total of a counter, or an increment.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -20,14 +20,14 @@ impl Total {
 
     /// Reads the total in a counter's payload: `{"val":"<number>"}`.
     pub(super) fn of_payload(payload: &[u8]) -> Option<Self> {
-        let value = json::parse(payload).ok()?;
+        let value = serde_json::from_slice::<serde_json::Value>(payload).ok()?;
         // A payload without a number counts as zero.
         Some(Self::parse(value.get("val")?.as_str()?).unwrap_or_default())
     }
 
     /// Returns it as a counter's payload.
     pub(super) fn to_payload(&self) -> Bytes {
-        format!("{{\"val\":\"{}\"}}", self.0).into()
+        json!({ "val": self.0.to_string() }).to_string().into()
     }
 }
 

@@ -141,7 +141,7 @@ impl Leader {
             domain: ack.domain.clone(),
             seq: open.seq,
             batch: Some(id.to_owned()),
-            count,
+            count: Some(count),
             ..PubAck::default()
         };
         self.fast.open.remove(id);

@@ -114,10 +114,10 @@ pub(super) fn is_stream_name(name: &str) -> bool {
 
 fn fill_in(config: &mut StreamConfig, pedantic: bool) -> Result<(), ApiError> {
     let limits = [
-        (&mut config.max_msgs, "max_msgs must be set to -1 or greater"),
-        (&mut config.max_msgs_per_subject, "max_msgs_per_subject must be set to -1 or greater"),
-        (&mut config.max_bytes, "max_bytes must be set to -1 or greater"),
-        (&mut config.max_consumers, "max_consumers must be set to -1 or greater"),
+        (&mut config.max_msgs, "max_msgs must be set to -1"),
+        (&mut config.max_msgs_per_subject, "max_msgs_per_subject must be set to -1"),
+        (&mut config.max_bytes, "max_bytes must be set to -1"),
+        (&mut config.max_consumers, "max_consumers must be set to -1"),
     ];
     for (limit, text) in limits {
         if pedantic && *limit < -1 {
@@ -128,7 +128,7 @@ fn fill_in(config: &mut StreamConfig, pedantic: bool) -> Result<(), ApiError> {
         }
     }
     if pedantic && config.max_msg_size < -1 {
-        return Err(ApiError::pedantic("max_msg_size must be set to -1 or greater"));
+        return Err(ApiError::pedantic("max_msg_size must be set to -1"));
     }
     if config.max_msg_size == 0 || config.max_msg_size < -1 {
         config.max_msg_size = -1;

@@ -27,7 +27,7 @@ pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) 
         }
         "mirrors" => Value::Flag(config.mirror.iter().any(is)),
         "sources" => Value::Flag(config.sources.iter().any(is)),
-        "retention" => Value::Text(config.retention.word().to_owned()),
+        "retention" => Value::Text(config.retention.to_string()),
         "max-messages" => limit(config.max_msgs),
         "max-bytes" => limit(config.max_bytes),
         "max-per-subject" => limit(config.max_msgs_per_subject),
@@ -56,7 +56,7 @@ pub(super) fn consumer(config: &ConsumerConfig, property: &Property) -> Value {
             let fits = |filter: &String| subject::is_subset(&property.argument, filter);
             Value::Flag(everything || filters.any(fits))
         }
-        "ack" => Value::Text(config.ack_policy.word().to_owned()),
+        "ack" => Value::Text(config.ack_policy.to_string()),
         "ack-wait" => span(config.ack_wait),
         "max-deliver" => limit(config.max_deliver),
         "max-ack-pending" => limit(config.max_ack_pending),

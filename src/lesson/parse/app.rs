@@ -3,12 +3,12 @@
 //! The knobs are the fields of [`Behaviour`], with `-` for `_`. The JSON parser of [`Behaviour`] rejects
 //! unknown ones, so that there is no second list to keep up to date.
 
-use serde_json::{Map, Value};
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
 
 use crate::client::Behaviour;
 use crate::kernel::Ratio;
 use crate::lesson::error::{ParseResult, unknown};
-use crate::nats::json::{self, FromJson};
 use crate::nats::time::parse_duration;
 use crate::world::{ClientSpec, Role};
 
@@ -57,8 +57,7 @@ pub(super) fn app(number: u32, line: &str) -> ParseResult<ClientSpec> {
             }
         };
     }
-    let behaviour =
-        with_knobs(object("does", Value::from(kind.as_str())), &knobs).map_err(wrong)?;
+    let behaviour = with_knobs(json!({ "does": kind }), &knobs).map_err(wrong)?;
     spec.behaviour = Some(behaviour);
     Ok(spec)
 }
@@ -92,7 +91,7 @@ pub(in crate::lesson) fn turn(
     behaviour: &Behaviour,
     knobs: &[(String, String)],
 ) -> Result<Behaviour, String> {
-    with_knobs(json::to_value(behaviour), knobs)
+    with_knobs(json!(behaviour), knobs)
 }
 
 fn pairs(words: &[String]) -> Result<Vec<(String, String)>, String> {
@@ -111,33 +110,30 @@ fn with_knobs(mut behaviour: Value, knobs: &[(String, String)]) -> Result<Behavi
             "does" => return Err("what an app is cannot be turned".to_owned()),
             "subject" | "queue" if subscribes => in_core(fields, name, text),
             "ordered" | "ordered-pull" | "ephemeral" if subscribes => {
-                let mut source = object("stream", Value::from(text.as_str()));
+                let mut source = json!({ "stream": text });
                 let kind = name.trim_end_matches("-pull");
                 if kind != name {
                     source["pull"] = Value::from(true);
                 }
-                fields.insert("source".to_owned(), object(kind, source));
+                fields.insert("source".to_owned(), json!({ kind: source }));
             }
             // Workers do not create a consumer that a lesson creates with its own command.
             _ => {
-                fields.insert(name.replace('-', "_"), value(name, text));
+                let (field, value) = (name.replace('-', "_"), value(name, text));
+                // By itself first, because the error does not name the field.
+                let alone = json!({ "does": fields.get("does"), &field: value });
+                Behaviour::deserialize(alone).map_err(|why| format!("{name}: {why}"))?;
+                fields.insert(field, value);
             }
         }
     }
-    let behaviour = Behaviour::from_json(&behaviour).map_err(|why| why.to_string())?;
+    let behaviour = Behaviour::deserialize(behaviour).map_err(|why| why.to_string())?;
     behaviour.check()?;
     Ok(behaviour)
 }
 
-fn object(name: &str, value: Value) -> Value {
-    let mut fields = Map::new();
-    fields.insert(name.to_owned(), value);
-    Value::Object(fields)
-}
-
 fn in_core(fields: &mut Map<String, Value>, name: &str, text: &str) {
-    let source =
-        fields.entry("source").or_insert_with(|| object("core", Value::Object(Map::new())));
+    let source = fields.entry("source").or_insert_with(|| json!({ "core": {} }));
     if let Some(core) = source.get_mut("core").and_then(Value::as_object_mut) {
         core.insert(name.to_owned(), Value::from(text));
     }
@@ -157,7 +153,7 @@ fn value(name: &str, text: &str) -> Value {
         "no" => Value::Bool(false),
         _ => match (text.parse::<u64>(), percent, parse_duration(text)) {
             (Ok(number), ..) => Value::from(number),
-            (_, Some(percent), _) => json::to_value(&Ratio::percent(percent)),
+            (_, Some(percent), _) => json!(Ratio::percent(percent)),
             (.., Some(nanos)) => Value::from(nanos),
             _ => Value::from(text),
         },
@@ -213,8 +209,8 @@ mod tests {
         let wrong = |line: &str| behaviour(line).err().unwrap_or_default();
         assert!(wrong("w us-east worker colour=red").contains("expected one of"));
         assert!(wrong("w us-east worker batch=0").contains("batch is 1 to"));
-        assert!(wrong("w us-east worker processing=soon").contains("invalid type"));
-        assert!(wrong("c us-east config think=1s").contains("unknown field 'think'"));
+        assert!(wrong("w us-east worker processing=soon").contains("processing: invalid type"));
+        assert!(wrong("c us-east config think=1s").contains("unknown field `think`"));
         assert!(wrong("c us-east config key=.a").contains("invalid key"));
         assert!(wrong("w us-east waiter").contains("there are publisher, worker"));
         assert!(wrong("w us-east worker quick").contains("NAME=VALUE"));

@@ -1,12 +1,12 @@
 //! The advisory that servers publish about requests to the API, on `$JS.EVENT.ADVISORY.API`.
 
 use bytes::Bytes;
+use serde::Serialize;
 
 use super::{Stamp, to_json};
-use crate::nats::json::as_json;
 
 /// An API request and its response.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct ApiAudit<'a> {
     /// The type: [`ApiAudit::TYPE`].
     pub r#type: &'static str,
@@ -17,25 +17,22 @@ pub struct ApiAudit<'a> {
     /// The server that responded.
     pub server: &'a str,
     /// The client that sent the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<AuditedClient<'a>>,
     /// The subject of the request.
     pub subject: &'a str,
     /// The body of the request.
+    #[serde(skip_serializing_if = "str::is_empty")]
     pub request: &'a str,
     /// The body of the response.
     pub response: &'a str,
     /// The domain of the server, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<&'a str>,
 }
 
-as_json! {
-    written ApiAudit<'_>;
-    r#type, id, timestamp, server, client omitempty, subject, request omitempty, response,
-    domain omitempty,
-}
-
 /// The client that sent a request.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct AuditedClient<'a> {
     /// The time when it connected.
     pub start: Stamp,
@@ -46,10 +43,13 @@ pub struct AuditedClient<'a> {
     /// Its account.
     pub acc: &'a str,
     /// Its connection's name.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<&'a str>,
     /// The language of its client library.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<&'a str>,
     /// The version of its client library.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub ver: Option<&'a str>,
     /// The server it is connected to.
     pub server: &'a str,
@@ -57,12 +57,6 @@ pub struct AuditedClient<'a> {
     pub kind: &'a str,
     /// The protocol: `nats`.
     pub client_type: &'a str,
-}
-
-as_json! {
-    written AuditedClient<'_>;
-    start, host, id, acc, name omitempty, lang omitempty, ver omitempty, server, kind,
-    client_type,
 }
 
 impl ApiAudit<'_> {

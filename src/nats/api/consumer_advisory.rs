@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use serde::Serialize;
 
 use super::{Moment, to_json};
 use crate::kernel::Time;
-use crate::nats::json::as_json;
 
 /// An advisory or metric, without the fields that all have in common.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -89,35 +89,41 @@ pub enum ConsumerAdvisory {
 }
 
 /// The JSON of all advisories; absent fields are left out.
-#[derive(Default)]
+#[derive(Default, Serialize)]
 struct Event<'a> {
     r#type: String,
     id: &'a str,
     timestamp: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
     account: Option<&'a str>,
     stream: &'a str,
     consumer: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
     action: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     paused: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     pause_until: Option<Moment>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     leader: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     replicas: Option<&'a [super::PeerInfo]>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     consumer_seq: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     stream_seq: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     ack_time: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     deliveries: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     group: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     pinned_id: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     domain: Option<&'a str>,
-}
-
-as_json! {
-    written Event<'_>;
-    r#type, id, timestamp, account omitempty, stream, consumer, action omitempty,
-    paused omitempty, pause_until omitempty, leader omitempty, replicas omitempty,
-    consumer_seq omitempty, stream_seq omitempty, ack_time omitempty, deliveries omitempty,
-    group omitempty, pinned_id omitempty, reason omitempty, domain omitempty,
 }
 
 /// The consumer that publishes an advisory.

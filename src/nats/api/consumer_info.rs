@@ -3,27 +3,27 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use super::{ClusterInfo, ConsumerConfig, Moment, Stamp};
-use crate::nats::json::as_json;
+use crate::nats::go_json::is_default;
 
 /// A position in a consumer's deliveries and in its stream.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct SequenceInfo {
     /// The number of the delivery.
     pub consumer_seq: u64,
     /// The message's sequence in the stream.
     pub stream_seq: u64,
     /// The time when it last moved.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub last_active: Option<Stamp>,
 }
 
-as_json! {
-    lenient SequenceInfo;
-    consumer_seq, stream_seq, last_active omitempty,
-}
-
 /// A consumer's configuration and state.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct ConsumerInfo {
     /// Its stream.
     pub stream_name: String,
@@ -46,82 +46,65 @@ pub struct ConsumerInfo {
     /// The number of messages that were never delivered yet.
     pub num_pending: u64,
     /// The servers it is on.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<ClusterInfo>,
     /// True if somebody subscribes to a push consumer's deliver subject.
+    #[serde(skip_serializing_if = "is_default")]
     pub push_bound: bool,
     /// True if it is paused.
+    #[serde(skip_serializing_if = "is_default")]
     pub paused: bool,
     /// The nanoseconds until it is resumed.
+    #[serde(skip_serializing_if = "is_default")]
     pub pause_remaining: i64,
     /// The time of this report.
     pub ts: Stamp,
     /// Its priority groups.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub priority_groups: Vec<PriorityGroupState>,
 }
 
-as_json! {
-    lenient ConsumerInfo;
-    stream_name, name, created, config, delivered, ack_floor, num_ack_pending, num_redelivered,
-    num_waiting, num_pending, cluster omitempty, push_bound omitempty, paused omitempty,
-    pause_remaining omitempty, ts, priority_groups omitempty,
-}
-
 /// The client that is pinned in a priority group.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct PriorityGroupState {
     /// The group.
     pub group: String,
     /// The id of the pin, if a client has it.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub pinned_client_id: String,
     /// The time since when it has it.
     pub pinned_ts: Stamp,
 }
 
-as_json! {
-    lenient PriorityGroupState;
-    group, pinned_client_id omitempty, pinned_ts,
-}
-
 /// The response to a request to create a consumer or to get its info.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct ConsumerBody {
     /// The consumer.
+    #[serde(flatten)]
     pub info: Option<ConsumerInfo>,
 }
 
-as_json! {
-    written ConsumerBody;
-    info flatten,
-}
-
 /// The response to a request to reset a consumer.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct ConsumerReset {
     /// The consumer.
+    #[serde(flatten)]
     pub info: Option<ConsumerInfo>,
     /// The sequence with which it begins again.
     pub reset_seq: u64,
 }
 
-as_json! {
-    written ConsumerReset;
-    info flatten, reset_seq,
-}
-
 /// The response to a request to pause or resume a consumer.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConsumerPaused {
     /// True if it is paused.
     pub paused: bool,
     /// The time until which it is paused, in UTC.
     pub pause_until: Moment,
     /// The nanoseconds until it is resumed.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub pause_remaining: i64,
-}
-
-as_json! {
-    lenient ConsumerPaused;
-    paused required, pause_until required, pause_remaining omitempty,
 }
 
 impl Default for ConsumerPaused {
@@ -131,7 +114,8 @@ impl Default for ConsumerPaused {
 }
 
 /// The response to a request for the names of consumers.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct ConsumerNames {
     /// The total number.
     pub total: u64,
@@ -143,13 +127,9 @@ pub struct ConsumerNames {
     pub consumers: Vec<String>,
 }
 
-as_json! {
-    lenient ConsumerNames;
-    total, offset, limit, consumers,
-}
-
 /// The response to a request for a list of consumers.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct ConsumerList {
     /// The total number.
     pub total: u64,
@@ -160,14 +140,11 @@ pub struct ConsumerList {
     /// The consumers in this response.
     pub consumers: Vec<ConsumerInfo>,
     /// The names of those whose leaders did not answer in time.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub missing: Vec<String>,
     /// The names of those that cannot run, with the reasons.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub offline: BTreeMap<String, String>,
-}
-
-as_json! {
-    lenient ConsumerList;
-    total, offset, limit, consumers, missing omitempty, offline omitempty,
 }
 
 #[cfg(test)]

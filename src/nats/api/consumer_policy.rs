@@ -1,12 +1,16 @@
 //! The policies of a consumer's configuration: each is one of a few words.
 
-use crate::nats::json::words;
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
 
 /// The message with which a consumer begins.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum DeliverPolicy {
     /// The first message in the stream.
     #[default]
+    #[serde(alias = "undefined")]
     All,
     /// The last message in the stream.
     Last,
@@ -20,14 +24,9 @@ pub enum DeliverPolicy {
     LastPerSubject,
 }
 
-words! {
-    DeliverPolicy: "all" All, "undefined" All, "last" Last, "new" New,
-        "by_start_sequence" ByStartSequence, "by_start_time" ByStartTime,
-        "last_per_subject" LastPerSubject
-}
-
 /// The way in which clients acknowledge messages.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum AckPolicy {
     /// Not at all: a delivered message counts as acknowledged.
     #[default]
@@ -40,10 +39,15 @@ pub enum AckPolicy {
     FlowControl,
 }
 
-words! { AckPolicy: "none" None, "all" All, "explicit" Explicit, "flow_control" FlowControl }
+impl fmt::Display for AckPolicy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
+}
 
 /// The pace at which messages that are stored already are delivered.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum ReplayPolicy {
     /// Without delay.
     #[default]
@@ -52,10 +56,9 @@ pub enum ReplayPolicy {
     Original,
 }
 
-words! { ReplayPolicy: "instant" Instant, "original" Original }
-
 /// The rule that decides which waiting pull request gets the next message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename = "server.PriorityPolicy", rename_all = "snake_case")]
 pub enum PriorityPolicy {
     /// They take turns.
     #[default]
@@ -68,24 +71,16 @@ pub enum PriorityPolicy {
     Prioritized,
 }
 
-words! {
-    PriorityPolicy, "unknown priority policy: ":
-    "none" None, "overflow" Overflow, "pinned_client" PinnedClient, "prioritized" Prioritized
-}
-
 /// The actions that a request to create a consumer allows.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename = "server.ConsumerAction", rename_all = "snake_case")]
 pub enum ConsumerAction {
     /// Create or update.
     #[default]
+    #[serde(rename = "")]
     CreateOrUpdate,
     /// Create only.
     Create,
     /// Update only.
     Update,
-}
-
-words! {
-    ConsumerAction, "unknown consumer action: ":
-    "" CreateOrUpdate, "create" Create, "update" Update
 }

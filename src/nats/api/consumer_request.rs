@@ -1,12 +1,14 @@
 //! Requests of the JetStream API about consumers, and how their bodies are read.
 
-use super::body::{as_written, parse_one};
-use super::request::{created, decoded, optional};
+use serde::Deserialize;
+
+use super::request::{decoded, optional, strict};
 use super::{ApiError, ConsumerAction, ConsumerConfig, Moment};
-use crate::nats::json::{self, FromJson, Json, as_json};
+use crate::nats::go_json;
 
 /// A request to create or update a consumer.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.CreateConsumerRequest")]
 pub struct ConsumerCreateRequest {
     /// The stream's name.
     pub stream_name: String,
@@ -18,87 +20,69 @@ pub struct ConsumerCreateRequest {
     pub pedantic: bool,
 }
 
-as_json! {
-    request ConsumerCreateRequest as "server.CreateConsumerRequest";
-    stream_name, config, action, pedantic,
-}
-
 /// A request to list the consumers of a stream or their names.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiConsumersRequest")]
 pub struct ConsumerListRequest {
     /// The number of consumers to skip.
+    #[serde(deserialize_with = "go_json::int")]
     pub offset: i64,
 }
 
-as_json! {
-    request ConsumerListRequest as "server.JSApiConsumersRequest";
-    offset int,
-}
-
 /// A request to pause or resume a consumer.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiConsumerPauseRequest")]
 pub struct PauseRequest {
     /// The time until which it is paused; none to resume it.
     pub pause_until: Option<Moment>,
 }
 
-as_json! {
-    request PauseRequest as "server.JSApiConsumerPauseRequest";
-    pause_until,
-}
-
 /// A request to unpin the client that is pinned.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiConsumerUnpinRequest")]
 pub struct UnpinRequest {
     /// The priority group.
     pub group: String,
 }
 
-as_json! {
-    request UnpinRequest as "server.JSApiConsumerUnpinRequest";
-    group,
-}
-
 /// A request to reset a consumer.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiConsumerResetRequest")]
 pub struct ResetRequest {
     /// The sequence with which it begins again; 0 for the first that is not acknowledged.
     pub seq: u64,
 }
 
-as_json! {
-    request ResetRequest as "server.JSApiConsumerResetRequest";
-    seq,
-}
-
 /// A pull request: gets messages from a consumer. Unlike the others it may have unknown fields, and need
 /// not be JSON at all.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.")]
 pub struct NextRequest {
     /// The number of messages; anything below 1 means one.
+    #[serde(deserialize_with = "go_json::int")]
     pub batch: i64,
     /// The nanoseconds after which it expires; 0 for never.
+    #[serde(deserialize_with = "go_json::duration")]
     pub expires: i64,
     /// The maximum number of bytes; 0 for no limit.
+    #[serde(deserialize_with = "go_json::int")]
     pub max_bytes: i64,
     /// True if it does not wait for new messages.
     pub no_wait: bool,
     /// The nanoseconds between idle heartbeats; 0 for none.
+    #[serde(deserialize_with = "go_json::duration")]
     pub idle_heartbeat: i64,
     /// Its priority group, and its priority there.
+    #[serde(rename = "$embedded")]
     pub priority: PriorityRequest,
     /// True if it was a JSON object: only then is anything checked.
+    #[serde(skip)]
     pub is_json: bool,
 }
 
-as_json! {
-    request NextRequest as "server.";
-    batch int, expires duration, max_bytes int, no_wait, idle_heartbeat duration, priority flatten,
-    is_json skip,
-}
-
 /// The fields of a pull request for priority groups.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.")]
 pub struct PriorityRequest {
     /// The client's priority group.
     pub group: String,
@@ -109,15 +93,11 @@ pub struct PriorityRequest {
     /// The id of the client's pin.
     pub id: String,
     /// The priority, 0 to 9; 0 comes first.
+    #[serde(deserialize_with = "go_json::int")]
     pub priority: i64,
 }
 
-as_json! {
-    request PriorityRequest as "server.";
-    group, min_pending, min_ack_pending, id, priority int,
-}
-
-decoded! { ConsumerCreateRequest: created, ConsumerListRequest: optional, ResetRequest: optional }
+decoded! { ConsumerCreateRequest: strict, ConsumerListRequest: optional, ResetRequest: optional }
 
 impl PauseRequest {
     /// Reads an optional body. The zero time counts as none.
@@ -130,7 +110,7 @@ impl PauseRequest {
 impl UnpinRequest {
     /// Reads a body that must be there and name a group.
     pub fn decode(body: &[u8]) -> Result<Self, ApiError> {
-        let request = Self::from_json(&parse_one(body)?)?;
+        let request: Self = go_json::from_slice(body)?;
         if request.group.is_empty() {
             return Err(ApiError::invalid_json("consumer group not specified"));
         }
@@ -144,16 +124,13 @@ impl NextRequest {
     ///
     /// # Errors
     /// If it begins like an object but is not valid.
-    pub fn decode(body: &[u8]) -> json::Result<Self> {
+    pub fn decode(body: &[u8]) -> Result<Self, go_json::Error> {
         let text = body.trim_ascii();
         if text.first() != Some(&b'{') {
             let number = std::str::from_utf8(text).ok().and_then(|text| text.parse().ok());
             return Ok(Self { batch: number.unwrap_or(1), ..Self::default() });
         }
-        let mut request = Self { is_json: true, ..Self::default() };
-        let value = parse_one(body)?;
-        request.read_into(&Json::of(&value)).map_err(|why| as_written(body, why))?;
-        Ok(request)
+        Ok(Self { is_json: true, ..go_json::from_slice(body)? })
     }
 }
 
@@ -210,7 +187,7 @@ mod tests {
                 "json: cannot unmarshal string into Go struct field .batch of type int",
             ),
         ] {
-            assert_eq!(NextRequest::decode(body.as_bytes()).unwrap_err().0, text);
+            assert_eq!(NextRequest::decode(body.as_bytes()).unwrap_err().to_string(), text);
         }
     }
 

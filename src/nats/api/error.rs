@@ -3,40 +3,34 @@
 use std::borrow::Cow;
 use std::fmt::Display;
 
-use crate::nats::json::{self, as_json};
+use serde::{Deserialize, Serialize};
 
 /// An error as `$JS.API` responses and publish acknowledgements carry it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{description} ({err_code})")]
+#[derive(Serialize, Deserialize)]
 pub struct ApiError {
     /// The HTTP-like code: 400 bad request, 404 not found, 500 refused, 503 not available now.
     pub code: u16,
     /// The server's error number, 10002 to 10227.
+    #[serde(default)]
     pub err_code: u16,
     /// The server's error text.
+    #[serde(default)]
     pub description: Cow<'static, str>,
 }
 
-as_json! {
-    lenient ApiError, from Self { code: 0, err_code: 0, description: Cow::Borrowed("") };
-    code required, err_code, description
-}
-
 /// The part that all answers of the API have in common.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 struct Answer {
     error: Option<ApiError>,
-}
-
-as_json! {
-    read Answer;
-    error,
 }
 
 impl ApiError {
     /// Returns the error in an answer of the API or a publish acknowledgement, if it is one.
     pub fn in_answer(payload: &[u8]) -> Option<Self> {
-        json::read::<Answer>(payload).ok()?.error
+        serde_json::from_slice::<Answer>(payload).ok()?.error
     }
 }
 

@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use super::source::{External, SubjectTransform};
 use super::{ApiError, Stamp, StreamConfig};
-use crate::nats::json::as_json;
+use crate::nats::go_json::is_default;
 
 /// The contents of a stream, in numbers.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct StreamState {
     /// The number of its messages.
     pub messages: u64,
@@ -23,28 +26,27 @@ pub struct StreamState {
     /// The time when the last message was stored.
     pub last_ts: Stamp,
     /// The number of subjects of its messages.
+    #[serde(skip_serializing_if = "is_default")]
     pub num_subjects: u64,
     /// The number of messages per subject, if requested.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub subjects: BTreeMap<String, u64>,
     /// The number of sequences missing between first and last.
+    #[serde(skip_serializing_if = "is_default")]
     pub num_deleted: u64,
     /// The missing sequences, if requested.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub deleted: Vec<u64>,
     /// The data lost when the server started and found a damaged message.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub lost: Option<LostData>,
     /// The number of its consumers.
     pub consumer_count: u64,
 }
 
-as_json! {
-    lenient StreamState;
-    messages, bytes, first_seq, first_ts, last_seq, last_ts, num_subjects omitempty,
-    subjects omitempty, num_deleted omitempty, deleted omitempty, lost omitempty,
-    consumer_count,
-}
-
 /// Messages that a server has lost with its disk.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct LostData {
     /// Their sequences, if the server knows them.
     pub msgs: Option<Vec<u64>>,
@@ -52,13 +54,9 @@ pub struct LostData {
     pub bytes: u64,
 }
 
-as_json! {
-    lenient LostData;
-    msgs, bytes,
-}
-
 /// A stream's configuration and state.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct StreamInfo {
     /// Its configuration.
     pub config: Arc<StreamConfig>,
@@ -67,121 +65,119 @@ pub struct StreamInfo {
     /// Its contents, in numbers.
     pub state: StreamState,
     /// The domain of the server that responded.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<Arc<str>>,
     /// The servers it is on.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<ClusterInfo>,
     /// The state of its mirroring, if it is a mirror.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub mirror: Option<SourceInfo>,
     /// The state of its sources.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub sources: Vec<SourceInfo>,
     /// All streams with its messages, if it has mirrors; itself first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub alternates: Vec<StreamAlternate>,
     /// The time of this report.
     pub ts: Stamp,
 }
 
-as_json! {
-    lenient StreamInfo;
-    config, created, state, domain omitempty, cluster omitempty, mirror omitempty,
-    sources omitempty, alternates omitempty, ts,
-}
-
 /// The servers that a stream or consumer is on.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct ClusterInfo {
     /// The cluster's name.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// The Raft group that replicates it.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub raft_group: String,
     /// The leader's name.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub leader: String,
     /// The time when it became leader.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub leader_since: Option<Stamp>,
     /// True if the servers replicate in the system account.
+    #[serde(skip_serializing_if = "is_default")]
     pub system_account: bool,
     /// The account in which they replicate.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub traffic_account: String,
     /// The other members; all of them if there is no leader.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub replicas: Vec<PeerInfo>,
     /// The placement it is moving to, if it is: `created`, `name`, `replicas`, `origin`, `status`.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub desired: Option<serde_json::Map<String, serde_json::Value>>,
 }
 
-as_json! {
-    lenient ClusterInfo;
-    name omitempty, raft_group omitempty, leader omitempty, leader_since omitempty,
-    system_account omitempty, traffic_account omitempty, replicas omitempty, desired omitempty,
-}
-
 /// A member of a Raft group, as its leader sees it.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct PeerInfo {
     /// The server's name.
     pub name: String,
     /// True if it is up to date.
     pub current: bool,
     /// True if it is known to be offline.
+    #[serde(skip_serializing_if = "is_default")]
     pub offline: bool,
     /// The nanoseconds since it was last heard of.
     pub active: i64,
     /// The number of log entries it is behind.
+    #[serde(skip_serializing_if = "is_default")]
     pub lag: u64,
     /// Its id in the Raft group.
     pub peer: String,
     /// True if it is not yet a member, or not any more.
+    #[serde(skip_serializing_if = "is_default")]
     pub pending: bool,
 }
 
-as_json! {
-    lenient PeerInfo;
-    name, current, offline omitempty, active, lag omitempty, peer, pending omitempty,
-}
-
 /// The state of a mirror or source.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct SourceInfo {
     /// The origin's name.
     pub name: String,
     /// The account or domain of the origin, if it is another one.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub external: Option<External>,
     /// The number of messages that are not copied yet.
     pub lag: u64,
     /// The origin's sequence of the last message copied.
+    #[serde(skip_serializing_if = "is_default")]
     pub seq: u64,
     /// The nanoseconds since the origin was last heard of; -1 if never.
     pub active: i64,
     /// The error that keeps it from working.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<ApiError>,
     /// The subjects of the messages that are copied.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub filter_subject: String,
     /// Subjects of the messages that are copied, and how they are rewritten.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub subject_transforms: Vec<SubjectTransform>,
 }
 
-as_json! {
-    lenient SourceInfo;
-    name, external omitempty, lag, seq omitempty, active, error omitempty,
-    filter_subject omitempty, subject_transforms omitempty,
-}
-
 /// A stream with the same messages.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct StreamAlternate {
     /// Its name.
     pub name: String,
     /// Its domain.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub domain: String,
     /// Its cluster.
     pub cluster: String,
 }
 
-as_json! {
-    lenient StreamAlternate;
-    name, domain omitempty, cluster,
-}
-
 /// An account's JetStream usage and limits.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct AccountInfo {
     /// The bytes in memory.
     pub memory: u64,
@@ -198,19 +194,15 @@ pub struct AccountInfo {
     /// Its limits.
     pub limits: AccountLimits,
     /// The domain.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<Arc<str>>,
     /// Its API requests so far.
     pub api: ApiStats,
 }
 
-as_json! {
-    written AccountInfo;
-    memory, storage, reserved_memory, reserved_storage, streams, consumers, limits,
-    domain omitempty, api,
-}
-
 /// An account's limits; -1 for no limit.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct AccountLimits {
     /// Bytes in memory.
     pub max_memory: i64,
@@ -245,14 +237,8 @@ impl Default for AccountLimits {
     }
 }
 
-as_json! {
-    lenient AccountLimits;
-    max_memory, max_storage, max_streams, max_consumers, max_ack_pending, memory_max_stream_bytes,
-    storage_max_stream_bytes, max_bytes_required,
-}
-
 /// The numbers of API requests so far.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize)]
 pub struct ApiStats {
     /// The level of the API.
     pub level: u32,
@@ -260,9 +246,4 @@ pub struct ApiStats {
     pub total: u64,
     /// The number of those answered with an error.
     pub errors: u64,
-}
-
-as_json! {
-    written ApiStats;
-    level, total, errors,
 }

@@ -4,7 +4,6 @@
 //! follow nats-server 2.15.1: the order of keys, omitted fields, the texts.
 
 mod api_audit;
-mod body;
 mod config;
 mod consumer_advisory;
 mod consumer_config;
@@ -13,7 +12,6 @@ mod consumer_policy;
 mod consumer_request;
 mod error;
 mod info;
-mod json;
 mod message_trace;
 mod policy;
 mod puback;
@@ -22,11 +20,11 @@ pub mod response;
 mod source;
 mod stamp;
 mod stream_advisory;
-mod syntax;
 mod transfer_advisory;
 
 use std::collections::BTreeMap;
 
+pub use super::go_json::{to_json, to_json_text};
 pub use api_audit::{ApiAudit, AuditedClient};
 pub use config::{ConsumerLimits, Placement, Republish, StreamConfig, limit};
 pub use consumer_advisory::{ConsumerAdvisory, Publisher};
@@ -45,8 +43,7 @@ pub use info::{
     AccountInfo, AccountLimits, ApiStats, ClusterInfo, LostData, PeerInfo, SourceInfo,
     StreamAlternate, StreamInfo, StreamState,
 };
-pub use json::{to_json, to_json_text};
-pub use message_trace::{FeatureFlags, TraceStep, TracedMessage, TracingServer};
+pub use message_trace::{FeatureFlags, TraceEvent, TraceStep, TracedMessage, TracingServer};
 pub use policy::{Compression, Discard, PersistMode, Retention, Storage};
 pub use puback::{FlowReply, PubAck};
 pub use request::{

@@ -1,9 +1,12 @@
 //! The policies of a stream's configuration: each is one of a few words.
 
-use crate::nats::json::words;
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
 
 /// The rule that decides how long a message stays.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Retention {
     /// Until a limit removes it.
     #[default]
@@ -11,13 +14,19 @@ pub enum Retention {
     /// Until every consumer that wants it has acknowledged it.
     Interest,
     /// Until its one consumer has acknowledged it.
+    #[serde(rename = "workqueue")]
     WorkQueue,
 }
 
-words! { Retention: "limits" Limits, "interest" Interest, "workqueue" WorkQueue }
+impl fmt::Display for Retention {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
+}
 
 /// The messages that are discarded when a limit is reached.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Discard {
     /// The oldest messages are removed.
     #[default]
@@ -26,10 +35,9 @@ pub enum Discard {
     New,
 }
 
-words! { Discard: "old" Old, "new" New }
-
 /// The place where messages are stored.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Storage {
     /// On disk: they survive a restart of the server.
     #[default]
@@ -38,10 +46,9 @@ pub enum Storage {
     Memory,
 }
 
-words! { Storage: "file" File, "memory" Memory }
-
 /// The compression of stored messages. Clients see no difference.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename = "server.StoreCompression", rename_all = "snake_case")]
 pub enum Compression {
     /// No compression.
     #[default]
@@ -50,19 +57,14 @@ pub enum Compression {
     S2,
 }
 
-words! {
-    Compression, "unknown compression algorithm":
-    "none" None, "s2" S2
-}
-
 /// The place a message has reached when it is acknowledged.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum PersistMode {
     /// The operating system at least.
     #[default]
+    #[serde(alias = "")]
     Default,
     /// Perhaps only the server's memory.
     Async,
 }
-
-words! { PersistMode: "default" Default, "async" Async }

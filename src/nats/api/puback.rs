@@ -1,35 +1,37 @@
 //! The acknowledgement of a publish.
 
 use bytes::Bytes;
+use serde::{Deserialize, Serialize};
 
 use super::{ApiError, to_json, to_json_text};
-use crate::nats::json::{self, ToJson, Writer, as_json};
+use crate::nats::go_json::is_default;
 
 /// A stream's response to a publish.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct PubAck {
     /// The reason why it was refused; then `seq` is 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<ApiError>,
     /// The stream.
     pub stream: String,
     /// Its domain; never with an error.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
     /// The sequence of the message, or of the one it duplicates.
     pub seq: u64,
     /// True if it is a duplicate.
+    #[serde(skip_serializing_if = "is_default")]
     pub duplicate: bool,
     /// The new total of a counter.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub val: Option<String>,
     /// The id of the batch that was committed.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub batch: Option<String>,
     /// The number of messages in the batch.
-    pub count: u64,
-}
-
-as_json! {
-    lenient PubAck;
-    error omitempty, stream, domain omitempty, seq, duplicate omitempty, val omitempty,
-    batch omitempty, count omitempty,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub count: Option<u64>,
 }
 
 impl PubAck {
@@ -46,34 +48,22 @@ impl PubAck {
     /// Returns the bytes that the server sends. The server writes them by hand, with a space where its JSON
     /// library would write none.
     pub fn to_json(&self) -> Bytes {
-        if self.error.is_some() {
-            return to_json(self);
+        let text = to_json_text(self);
+        match self.duplicate {
+            true => text.replacen(r#""duplicate":"#, r#""duplicate": "#, 1).into(),
+            false => text.into(),
         }
-        let text = |value: &str| to_json_text(&value);
-        let domain = self.domain.as_ref().map(|domain| format!(",\"domain\":{}", text(domain)));
-        let (stream, domain) = (text(&self.stream), domain.unwrap_or_default());
-        let mut out = format!("{{\"stream\":{stream}{domain},\"seq\":{}", self.seq);
-        if self.duplicate {
-            out += ",\"duplicate\": true";
-        }
-        if let Some(val) = &self.val {
-            out += &format!(",\"val\":{}", text(val));
-        }
-        if let Some(batch) = &self.batch {
-            out += &format!(",\"batch\":{},\"count\":{}", text(batch), self.count);
-        }
-        out.push('}');
-        out.into()
     }
 
     /// Reads an acknowledgement.
     pub fn parse(body: &[u8]) -> Option<Self> {
-        json::read(body).ok().filter(|ack: &Self| !ack.stream.is_empty())
+        serde_json::from_slice(body).ok().filter(|ack: &Self| !ack.stream.is_empty())
     }
 }
 
 /// A stream's response to messages of a fast batch before its end.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(tag = "type", rename_all = "lowercase")]
 pub enum FlowReply {
     /// All messages up to this one are stored.
     Ack {
@@ -96,24 +86,6 @@ pub enum FlowReply {
         /// The reason.
         error: ApiError,
     },
-}
-
-impl ToJson for FlowReply {
-    fn write(&self, to: &mut Writer) {
-        to.open();
-        match self {
-            Self::Ack { seq, msgs } => {
-                to.field("type", &"ack").field("seq", seq).field("msgs", msgs)
-            }
-            Self::Gap { last_seq, seq } => {
-                to.field("type", &"gap").field("last_seq", last_seq).field("seq", seq)
-            }
-            Self::Err { seq, error } => {
-                to.field("type", &"err").field("seq", seq).field("error", error)
-            }
-        };
-        to.close();
-    }
 }
 
 impl FlowReply {
@@ -143,7 +115,7 @@ mod tests {
                 r#"{"stream":"S","seq":1,"val":"8"}"#,
             ),
             (
-                PubAck { batch: Some("b1".into()), count: 3, ..ack },
+                PubAck { batch: Some("b1".into()), count: Some(3), ..ack },
                 r#"{"stream":"S","seq":1,"batch":"b1","count":3}"#,
             ),
             (

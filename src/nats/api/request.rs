@@ -3,49 +3,46 @@
 //! Reading only checks that a request is well formed. The code that carries it out checks whether it makes
 //! sense.
 
-use super::body::{as_written, is_empty, is_json, parse};
-use super::response::Nothing;
-use super::{ApiError, Moment, Placement, StreamConfig};
-use crate::nats::json::{self, FromJson, Json, JsonError, Place, as_json};
+use serde::de::{DeserializeOwned, IgnoredAny};
+use serde::{Deserialize, Serialize};
 
-impl From<JsonError> for ApiError {
-    fn from(error: JsonError) -> Self {
+use super::{ApiError, Moment, Placement, StreamConfig};
+use crate::nats::go_json::{self, is_default};
+
+impl From<go_json::Error> for ApiError {
+    fn from(error: go_json::Error) -> Self {
         Self::invalid_json(error)
     }
 }
 
 /// A request to create or update a stream.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.StreamConfigRequest")]
 pub struct CreateRequest {
     /// The wanted configuration.
+    #[serde(rename = "$embedded")]
     pub config: StreamConfig,
     /// True if the server is to refuse settings that it would otherwise change by itself.
     pub pedantic: bool,
 }
 
-as_json! {
-    request CreateRequest as "server.StreamConfigRequest";
-    config flatten, pedantic,
-}
-
 /// A request to list streams or their names.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiStreamNamesRequest")]
 pub struct ListRequest {
     /// The number of streams to skip.
+    #[serde(deserialize_with = "go_json::int")]
     pub offset: i64,
     /// A subject that the streams' subjects must overlap with.
     pub subject: String,
 }
 
-as_json! {
-    request ListRequest as "server.JSApiStreamNamesRequest";
-    offset int, subject,
-}
-
 /// A request for a stream's info.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiStreamInfoRequest")]
 pub struct StreamInfoRequest {
     /// The number of subjects to skip.
+    #[serde(deserialize_with = "go_json::int")]
     pub offset: i64,
     /// True if the missing sequences are to be listed.
     pub deleted_details: bool,
@@ -53,13 +50,9 @@ pub struct StreamInfoRequest {
     pub subjects_filter: String,
 }
 
-as_json! {
-    request StreamInfoRequest as "server.JSApiStreamInfoRequest";
-    offset int, deleted_details, subjects_filter,
-}
-
 /// A request to purge a stream.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiStreamPurgeRequest")]
 pub struct PurgeRequest {
     /// The sequence below which messages are removed; 0 for all.
     pub seq: u64,
@@ -69,13 +62,9 @@ pub struct PurgeRequest {
     pub keep: u64,
 }
 
-as_json! {
-    request PurgeRequest as "server.JSApiStreamPurgeRequest";
-    seq, filter, keep,
-}
-
 /// A request to read one message from a stream.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiMsgGetRequest")]
 pub struct MsgGetRequest {
     /// The sequence of the message, or the first one to search.
     pub seq: u64,
@@ -86,8 +75,10 @@ pub struct MsgGetRequest {
     /// The time from which on to search.
     pub start_time: Option<Moment>,
     /// The maximum number of messages; only for direct gets.
+    #[serde(deserialize_with = "go_json::int")]
     pub batch: i64,
     /// The maximum number of bytes; only for direct gets.
+    #[serde(deserialize_with = "go_json::int")]
     pub max_bytes: i64,
     /// The subjects whose last messages are read; only for direct gets.
     pub multi_last: Vec<String>,
@@ -99,17 +90,12 @@ pub struct MsgGetRequest {
     pub no_hdr: bool,
 }
 
-as_json! {
-    request MsgGetRequest as "server.JSApiMsgGetRequest";
-    seq, last_by_subj, next_by_subj, start_time, batch int, max_bytes int, multi_last, up_to_seq,
-    up_to_time, no_hdr,
-}
-
 /// A direct get. It has the same fields.
 pub type DirectGetRequest = MsgGetRequest;
 
 /// A request to delete one message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiMsgDeleteRequest")]
 pub struct MsgDeleteRequest {
     /// Its sequence.
     pub seq: u64,
@@ -117,51 +103,37 @@ pub struct MsgDeleteRequest {
     pub no_erase: bool,
 }
 
-as_json! {
-    request MsgDeleteRequest as "server.JSApiMsgDeleteRequest";
-    seq, no_erase,
-}
-
 /// A request to the leader to step down.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiLeaderStepdownRequest")]
 pub struct StepdownRequest {
     /// The preferred new leader.
     pub placement: Option<Placement>,
 }
 
-as_json! {
-    request StepdownRequest as "server.JSApiLeaderStepdownRequest";
-    placement,
-}
-
 /// A request to remove a peer.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiStreamRemovePeerRequest")]
 pub struct PeerRequest {
     /// The name or id of its server.
     pub peer: String,
 }
 
-as_json! {
-    request PeerRequest as "server.JSApiStreamRemovePeerRequest";
-    peer,
-}
-
 /// A request for a snapshot of a stream.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default, rename = "server.JSApiStreamSnapshotRequest")]
 pub struct SnapshotRequest {
     /// The subject to which its chunks are sent.
     pub deliver_subject: String,
     /// True if consumers are left out.
+    #[serde(skip_serializing_if = "is_default")]
     pub no_consumers: bool,
     /// The size of a chunk in bytes; 0 for the default.
+    #[serde(deserialize_with = "go_json::int", skip_serializing_if = "is_default")]
     pub chunk_size: i64,
     /// The maximum number of bytes sent but not acknowledged; 0 for the default.
+    #[serde(deserialize_with = "go_json::int", skip_serializing_if = "is_default")]
     pub window_size: i64,
-}
-
-as_json! {
-    go SnapshotRequest as "server.JSApiStreamSnapshotRequest";
-    deliver_subject, no_consumers omitempty, chunk_size int omitempty, window_size int omitempty,
 }
 
 impl SnapshotRequest {
@@ -181,20 +153,16 @@ impl SnapshotRequest {
 }
 
 /// A request to restore a stream from a snapshot.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Default, Deserialize)]
+#[serde(default, rename = "server.JSApiStreamRestoreRequest")]
 pub struct RestoreRequest {
     /// The wanted configuration.
     pub config: StreamConfig,
     /// The stream's state, which the snapshot has as well.
-    pub state: Nothing,
+    pub state: IgnoredAny,
 }
 
-as_json! {
-    request RestoreRequest as "server.JSApiStreamRestoreRequest";
-    config, state,
-}
-
-/// Defines how the bodies of requests are read: `required`, `optional` or `created`.
+/// Defines how the bodies of requests are read: `required`, `optional` or `strict`.
 macro_rules! decoded {
     ($($request:ident: $how:ident),+ $(,)?) => {
         $(
@@ -210,7 +178,7 @@ macro_rules! decoded {
 pub(super) use decoded;
 
 decoded! {
-    CreateRequest: created, ListRequest: optional, StreamInfoRequest: optional,
+    CreateRequest: strict, ListRequest: optional, StreamInfoRequest: optional,
     MsgGetRequest: required, MsgDeleteRequest: required, StepdownRequest: optional,
     SnapshotRequest: required, RestoreRequest: required,
 }
@@ -228,8 +196,8 @@ impl PurgeRequest {
 
 impl MsgGetRequest {
     /// Reads the body of `DIRECT.GET`, which may have unknown fields.
-    pub fn decode_direct(body: &[u8]) -> json::Result<Self> {
-        Self::from_json(&parse(body)?)
+    pub fn decode_direct(body: &[u8]) -> Result<Self, go_json::Error> {
+        go_json::from_slice(body)
     }
 }
 
@@ -241,31 +209,24 @@ impl PeerRequest {
     }
 }
 
-/// Reads a whole body; unknown fields are an error.
-fn read<T: FromJson + Default>(body: &[u8]) -> Result<T, ApiError> {
-    let mut request = T::default();
-    read_into(body, &mut request)?;
-    Ok(request)
-}
-
-fn read_into(body: &[u8], request: &mut dyn Place) -> json::Result<()> {
-    request.put(&Json::request(&parse(body)?)).map_err(|why| as_written(body, why))
+/// Reads a body; unknown fields are an error. An empty one has no fields.
+pub(super) fn strict<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
+    Ok(go_json::from_slice_strict(body)?)
 }
 
 /// Reads an optional body: one that does not look like JSON counts as none.
-pub(super) fn optional<T: FromJson + Default>(body: &[u8]) -> Result<T, ApiError> {
-    if is_json(body) { read(body) } else { Ok(T::default()) }
+pub(super) fn optional<T: DeserializeOwned + Default>(body: &[u8]) -> Result<T, ApiError> {
+    let is_json = matches!(body.trim_ascii_start().first(), Some(b'{' | b'['));
+    if is_json { strict(body) } else { Ok(T::default()) }
 }
 
-/// Reads the body of a create or update. An empty one is an empty configuration, whose missing name will be
-/// refused.
-pub(super) fn created<T: FromJson + Default>(body: &[u8]) -> Result<T, ApiError> {
-    if body.is_empty() { Ok(T::default()) } else { read(body) }
-}
-
-/// Reads a body that must not be empty.
-fn required<T: FromJson + Default>(body: &[u8]) -> Result<T, ApiError> {
-    if is_empty(body) { Err(ApiError::BAD_REQUEST) } else { read(body) }
+/// Reads a body that must neither be empty nor an empty object.
+fn required<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
+    let is_empty = match body.trim_ascii() {
+        [b'{', members @ .., b'}'] => members.trim_ascii().is_empty(),
+        other => other.is_empty(),
+    };
+    if is_empty { Err(ApiError::BAD_REQUEST) } else { strict(body) }
 }
 
 #[cfg(test)]

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
+use serde::{Deserialize, Serialize};
 
 use super::{ApiError, Stamp, StreamConfig, StreamInfo, StreamState, to_json};
-use crate::nats::json::{self, FromJson, Json, ToJson, WriteFields, Writer, as_json};
+use crate::nats::go_json::is_default;
 
 /// The maximum number of names in a response.
 pub const NAMES_LIMIT: u64 = 1024;
@@ -22,26 +23,17 @@ pub const SUBJECTS_LIMIT: u64 = 100_000;
 pub const TYPE_PREFIX: &str = "io.nats.jetstream.api.v1.";
 
 /// A response: its type, an error if there is one, and its other fields.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Response<T> {
     /// The type, such as `io.nats.jetstream.api.v1.stream_info_response`.
+    #[serde(rename = "type")]
     pub kind: Cow<'static, str>,
     /// The error, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<ApiError>,
     /// The other fields. Some are there even beside an error.
+    #[serde(flatten)]
     pub body: T,
-}
-
-impl<T: WriteFields> ToJson for Response<T> {
-    fn write(&self, to: &mut Writer) {
-        write_response(to, &self.kind, self.error.as_ref(), &self.body);
-    }
-}
-
-fn write_response(to: &mut Writer, kind: &str, error: Option<&ApiError>, body: &dyn WriteFields) {
-    to.open().field("type", &kind).some("error", &error);
-    body.write_fields(to);
-    to.close();
 }
 
 impl<T> Response<T> {
@@ -58,7 +50,7 @@ impl<T: Default> Response<T> {
     }
 }
 
-impl<T: WriteFields> Response<T> {
+impl<T: Serialize> Response<T> {
     /// Returns the bytes that the server sends.
     pub fn to_json(&self) -> Bytes {
         to_json(self)
@@ -70,29 +62,16 @@ fn kind_of(kind: &str) -> Cow<'static, str> {
 }
 
 /// A body without fields.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Nothing {}
 
-impl WriteFields for Nothing {
-    fn write_fields(&self, _: &mut Writer) {}
-}
-
-impl FromJson for Nothing {
-    fn read(_: &Json<'_>) -> json::Result<Self> {
-        Ok(Self {})
-    }
-}
-
 /// The response to a request that was carried out.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Success {
     /// True if it was.
+    #[serde(skip_serializing_if = "is_default")]
     pub success: bool,
-}
-
-as_json! {
-    lenient Success;
-    success omitempty,
 }
 
 impl Success {
@@ -101,47 +80,37 @@ impl Success {
 }
 
 /// The response to a purge.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Purged {
     /// True if it was carried out.
+    #[serde(skip_serializing_if = "is_default")]
     pub success: bool,
     /// The number of messages removed.
     pub purged: u64,
 }
 
-as_json! {
-    lenient Purged;
-    success omitempty, purged,
-}
-
 /// The response to a request to create a stream.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct Created {
     /// The stream.
+    #[serde(flatten)]
     pub info: Option<StreamInfo>,
     /// True if the stream is new.
+    #[serde(skip_serializing_if = "is_default")]
     pub did_create: bool,
 }
 
-as_json! {
-    written Created;
-    info flatten, did_create omitempty,
-}
-
 /// The response to a request to update a stream.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct Updated {
     /// The stream.
+    #[serde(flatten)]
     pub info: Option<StreamInfo>,
 }
 
-as_json! {
-    written Updated;
-    info flatten,
-}
-
 /// The response to a request for a stream's info. The numbers are about its subjects, if requested.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct Info {
     /// The total number.
     pub total: u64,
@@ -150,16 +119,13 @@ pub struct Info {
     /// The maximum number in one response.
     pub limit: u64,
     /// The stream.
+    #[serde(flatten)]
     pub info: Option<StreamInfo>,
 }
 
-as_json! {
-    written Info;
-    total, offset, limit, info flatten,
-}
-
 /// The response to a request for the names of streams.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Names {
     /// The total number.
     pub total: u64,
@@ -171,13 +137,9 @@ pub struct Names {
     pub streams: Option<Vec<String>>,
 }
 
-as_json! {
-    lenient Names;
-    total, offset, limit, streams,
-}
-
 /// The response to a request for a list of streams.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct List {
     /// The total number.
     pub total: u64,
@@ -188,72 +150,58 @@ pub struct List {
     /// The streams in this response.
     pub streams: Option<Vec<StreamInfo>>,
     /// The names of those whose leaders did not answer in time.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub missing: Vec<String>,
     /// The names of those that cannot run, with the reasons.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub offline: BTreeMap<String, String>,
 }
 
-as_json! {
-    lenient List;
-    total, offset, limit, streams, missing omitempty, offline omitempty,
-}
-
 /// The response to a request for a snapshot, which is sent after it.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Snapshotted {
     /// The stream's configuration.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub config: Option<Arc<StreamConfig>>,
     /// The stream's state.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<StreamState>,
 }
 
-as_json! {
-    lenient Snapshotted;
-    config omitempty, state omitempty,
-}
-
 /// The response to a request to restore a stream.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Restorable {
     /// The subject to which its chunks must be sent.
     pub deliver_subject: String,
 }
 
-as_json! {
-    lenient Restorable;
-    deliver_subject,
-}
-
 /// The response to a request for a message.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Got {
     /// The message.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<RawMessage>,
 }
 
-as_json! {
-    lenient Got;
-    message omitempty,
-}
-
 /// A stored message as JSON, headers and payload in base64.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct RawMessage {
     /// Its subject.
     pub subject: String,
     /// Its sequence.
     pub seq: u64,
     /// Its headers.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub hdrs: Option<String>,
     /// Its payload.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub data: Option<String>,
     /// The time when it was stored.
     pub time: Stamp,
-}
-
-as_json! {
-    lenient RawMessage;
-    subject, seq, hdrs omitempty, data omitempty, time,
 }
 
 /// Encodes bytes as the API does: in base64, left out if there are none.
@@ -314,6 +262,6 @@ mod tests {
                 r#""ts":"0001-01-01T00:00:00Z","did_create":true}"#
             )
         );
-        assert_eq!(json::read(&bytes), Ok(body.info.unwrap()));
+        assert_eq!(serde_json::from_slice(&bytes).ok(), body.info);
     }
 }

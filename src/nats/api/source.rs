@@ -1,10 +1,13 @@
 //! The origins of a stream's messages other than its subjects: mirrors, sources, transforms.
 
+use serde::{Deserialize, Serialize};
+
 use super::Moment;
-use crate::nats::json::as_json;
+use crate::nats::go_json::is_default;
 
 /// Rewrites the subjects that match `src` to `dest`.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default, rename = "server.SubjectTransformConfig")]
 pub struct SubjectTransform {
     /// The subjects; empty for all.
     pub src: String,
@@ -12,23 +15,14 @@ pub struct SubjectTransform {
     pub dest: String,
 }
 
-as_json! {
-    go SubjectTransform as "server.SubjectTransformConfig";
-    src, dest,
-}
-
 /// A stream in another account or domain.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default, rename = "server.ExternalStream")]
 pub struct External {
     /// The prefix of its API, such as `$JS.hub.API`.
     pub api: String,
     /// The prefix of the subjects on which it delivers.
     pub deliver: String,
-}
-
-as_json! {
-    go External as "server.ExternalStream";
-    api, deliver,
 }
 
 impl External {
@@ -39,40 +33,39 @@ impl External {
 }
 
 /// An existing consumer that a mirror or source is to use.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default, rename = "server.StreamConsumerSource")]
 pub struct SourceConsumer {
     /// Its name.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// The subject on which it delivers.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub deliver_subject: String,
 }
 
-as_json! {
-    go SourceConsumer as "server.StreamConsumerSource";
-    name omitempty, deliver_subject omitempty,
-}
-
 /// A stream from which another copies its messages.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default, rename = "*server.StreamSource")]
 pub struct StreamSource {
     /// Its name.
     pub name: String,
     /// The sequence from which on messages are copied.
+    #[serde(skip_serializing_if = "is_default")]
     pub opt_start_seq: u64,
     /// The time from which on messages are copied.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub opt_start_time: Option<Moment>,
     /// The subjects of the messages that are copied.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub filter_subject: String,
     /// Subjects of the messages that are copied, and how they are rewritten.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub subject_transforms: Vec<SubjectTransform>,
     /// The account or domain it is in, if it is another one.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub external: Option<External>,
     /// The consumer to use.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub consumer: Option<SourceConsumer>,
-}
-
-as_json! {
-    go StreamSource as "*server.StreamSource";
-    name, opt_start_seq omitempty, opt_start_time omitempty, filter_subject omitempty,
-    subject_transforms omitempty, external omitempty, consumer omitempty,
 }

@@ -2,13 +2,16 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize, Serializer};
+
 use crate::kernel::Time;
-use crate::nats::json::{self, FromJson, Json, JsonError, ToJson, Writer};
+use crate::nats::go_json::TimeText;
 use crate::nats::time::{ZERO_TIME, parse_rfc3339, rfc3339, rfc3339_unix};
 
 /// A time written by the server, or none. None is `0001-01-01T00:00:00Z` in JSON; any time before the
 /// world's beginning is read as none.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Deserialize)]
+#[serde(from = "Moment")]
 pub struct Stamp(pub Option<Time>);
 
 impl Stamp {
@@ -32,34 +35,25 @@ impl From<Time> for Stamp {
     }
 }
 
-impl ToJson for Stamp {
-    fn write(&self, to: &mut Writer) {
-        to.string(&self.text());
-    }
-
-    fn is_nothing(&self) -> bool {
-        self.0.is_none()
+impl From<Moment> for Stamp {
+    fn from(moment: Moment) -> Self {
+        Self(since_world_began(moment.unix_ns))
     }
 }
 
-impl FromJson for Stamp {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        let unix = from.value.as_str().and_then(parse_rfc3339);
-        let wrong = || from.mistaken(RFC3339, TIME);
-        unix.map(|unix| Self(since_world_began(unix))).ok_or_else(wrong)
+impl Serialize for Stamp {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&self.text())
     }
 }
-
-/// The expected text, and its type in Go.
-const RFC3339: &str = "an RFC 3339 time";
-const TIME: &str = "time.Time";
 
 fn since_world_began(unix_ns: i128) -> Option<Time> {
     u64::try_from(unix_ns - i128::from(Time::UNIX_NS)).ok().map(Time)
 }
 
 /// A time sent by a client, which may lie before the world's beginning; it keeps its text.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(try_from = "TimeText")]
 pub struct Moment {
     text: Arc<str>,
     unix_ns: i128,
@@ -111,20 +105,17 @@ impl From<Time> for Moment {
     }
 }
 
-impl ToJson for Moment {
-    fn write(&self, to: &mut Writer) {
-        to.string(&self.text);
+impl TryFrom<TimeText> for Moment {
+    type Error = String;
+
+    fn try_from(TimeText(text): TimeText) -> Result<Self, String> {
+        Self::parse(&text).ok_or_else(|| format!("{text:?} is not an RFC 3339 time"))
     }
 }
 
-impl FromJson for Moment {
-    fn read(from: &Json<'_>) -> json::Result<Self> {
-        let text = from.value.as_str().ok_or_else(|| from.mistaken(RFC3339, TIME))?;
-        let layout = "2006-01-02T15:04:05Z07:00";
-        Self::parse(text).ok_or_else(|| {
-            let why = format!("cannot parse {text:?} as \"2006\"");
-            JsonError(format!("parsing time {text:?} as {layout:?}: {why}"))
-        })
+impl Serialize for Moment {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&self.text)
     }
 }
 
@@ -145,11 +136,11 @@ mod tests {
 
     #[test]
     fn no_time_is_the_year_one() {
-        assert_eq!(json::text(&Stamp::NONE), format!("\"{ZERO_TIME}\""));
-        let read: Stamp = json::read(format!("\"{ZERO_TIME}\"").as_bytes()).unwrap();
+        assert_eq!(serde_json::to_string(&Stamp::NONE).unwrap(), format!("\"{ZERO_TIME}\""));
+        let read: Stamp = serde_json::from_str(&format!("\"{ZERO_TIME}\"")).unwrap();
         assert_eq!(read, Stamp::NONE);
         let at = Stamp::from(Time(1_500));
-        let read: Stamp = json::read(json::text(&at).as_bytes()).unwrap();
+        let read: Stamp = serde_json::from_str(&serde_json::to_string(&at).unwrap()).unwrap();
         assert_eq!(read, at);
     }
 

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use serde::Serialize;
 
 use super::{PeerInfo, Stamp, to_json};
 use crate::kernel::Time;
-use crate::nats::json::as_json;
 
 /// An advisory about a stream, without the fields that all have in common.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -39,24 +39,24 @@ pub enum StreamAdvisory {
 }
 
 /// The JSON of all advisories; absent fields are left out.
-#[derive(Default)]
+#[derive(Default, Serialize)]
 struct Event<'a> {
     r#type: &'static str,
     id: &'a str,
     timestamp: Stamp,
     stream: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
     action: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     leader: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     replicas: Option<&'a [PeerInfo]>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     domain: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     batch: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<&'static str>,
-}
-
-as_json! {
-    written Event<'_>;
-    r#type, id, timestamp, stream, action omitempty, leader omitempty, replicas omitempty,
-    domain omitempty, batch omitempty, reason omitempty,
 }
 
 impl StreamAdvisory {

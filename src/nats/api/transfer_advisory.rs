@@ -1,9 +1,10 @@
 //! The advisories that servers publish about snapshots of streams on `$JS.EVENT.ADVISORY.STREAM.>`.
 
 use bytes::Bytes;
+use serde::Serialize;
 
 use super::{AuditedClient, Stamp, StreamState, to_json};
-use crate::nats::json::as_json;
+use crate::nats::go_json::is_default;
 
 /// An advisory about a snapshot or restore, without the fields that all have in common.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,25 +37,26 @@ pub enum TransferAdvisory {
 }
 
 /// The JSON of all advisories; absent fields are left out.
-#[derive(Default)]
+#[derive(Default, Serialize)]
 struct Event<'a> {
     r#type: String,
     id: &'a str,
     timestamp: Stamp,
     stream: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
     state: Option<&'a StreamState>,
+    #[serde(skip_serializing_if = "is_default")]
     start: Stamp,
+    #[serde(skip_serializing_if = "is_default")]
     end: Stamp,
+    #[serde(skip_serializing_if = "Option::is_none")]
     bytes: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     client: Option<AuditedClient<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     domain: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     error: Option<&'static str>,
-}
-
-as_json! {
-    written Event<'_>;
-    r#type, id, timestamp, stream, state omitempty, start omitempty, end omitempty,
-    bytes omitempty, client omitempty, domain omitempty, error omitempty,
 }
 
 impl TransferAdvisory {

@@ -2,7 +2,6 @@
 
 use super::ProtocolError;
 use super::line::{Input, Line, Pending, Verb, parse_size, split_arguments, text};
-use crate::nats::json;
 use crate::nats::protocol::{ServerOp, Sid};
 
 /// The maximum length of a line. `INFO` of a large cluster is long, but not longer than this.
@@ -88,7 +87,7 @@ fn operation(line: &Line<Op>) -> Result<Read, ProtocolError> {
         Op::Ok => ServerOp::Ok,
         Op::Err => ServerOp::Err(text(unquoted(arguments))),
         Op::Info => ServerOp::Info(Box::new(
-            json::read(arguments)
+            serde_json::from_slice(arguments)
                 .map_err(|_| ProtocolError::BadArguments("INFO needs a JSON object"))?,
         )),
     }))

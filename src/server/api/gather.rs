@@ -10,13 +10,13 @@ use bytes::Bytes;
 use crate::jetstream::api::{ConsumerCall, Endpoint};
 use crate::jetstream::consumer::SavedConsumer;
 use crate::kernel::{ProcId, Time};
+use crate::nats::Message;
 use crate::nats::api::response::{LIST_LIMIT, List};
 use crate::nats::api::{
     API_LEVEL, AccountInfo, ApiError, ApiStats, ConsumerInfo, ConsumerList, ConsumerListRequest,
     ListRequest, SnapshotRequest, Storage, StreamInfo, limit, remove_version, to_json,
 };
 use crate::nats::subject::is_valid_subject;
-use crate::nats::{Message, json};
 use crate::server::Timer;
 use crate::server::answer::{Answer, answer, page, refusal};
 use crate::server::cluster::Cluster;
@@ -194,13 +194,15 @@ impl Gather {
     pub(in crate::server) fn take(&mut self, response: &[u8]) -> bool {
         let name: Arc<str> = match self.what {
             What::Account | What::Streams(..) => {
-                let Ok(info) = json::read::<StreamInfo>(response) else { return false };
+                let Ok(info) = serde_json::from_slice::<StreamInfo>(response) else { return false };
                 let name: Arc<str> = info.config.name.as_str().into();
                 self.streams.insert(Arc::clone(&name), info);
                 name
             }
             What::Consumers(..) | What::Snapshot(..) => {
-                let Ok(info) = json::read::<ConsumerInfo>(response) else { return false };
+                let Ok(info) = serde_json::from_slice::<ConsumerInfo>(response) else {
+                    return false;
+                };
                 let name: Arc<str> = info.name.as_str().into();
                 self.consumers.insert(Arc::clone(&name), info);
                 name

@@ -12,11 +12,12 @@ mod tests;
 
 use std::sync::Arc;
 
+use serde::Serialize;
+
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::consumer::SavedConsumer;
 use crate::kernel::{Rng, Time};
 use crate::nats::api::{ApiError, ApiStats, StreamConfig};
-use crate::nats::json::WriteFields;
 
 use super::answer::answer;
 use super::cluster::Cluster;
@@ -95,7 +96,7 @@ impl Call<'_> {
     }
 
     /// Answers with this body.
-    fn answer<T: WriteFields>(&self, body: T) -> Effect {
+    fn answer<T: Serialize>(&self, body: T) -> Effect {
         Effect::Respond(self.requester.clone(), answer(self.endpoint, body))
     }
 }

@@ -287,7 +287,7 @@ impl HostedStream {
         }
         if let Some(reply) = reply {
             let (id, count) = (Some(batch.id.to_string()), batch.messages.len() as u64);
-            self.confirm(reply, &PubAck { batch: id, count, ..last }, effects);
+            self.confirm(reply, &PubAck { batch: id, count: Some(count), ..last }, effects);
         }
         self.tell_stored(&stored, effects);
     }

@@ -4,14 +4,14 @@
 //! A trace begins where a message is received, goes with it through [`routing`](super::routing), and is
 //! published after that; if a stream gets the message, after the stream has accepted or rejected it.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
-
-use serde_json::Value;
 
 use crate::jetstream::backup::s2;
 use crate::kernel::{ConnId, ProcId, Time};
-use crate::nats::api::{FeatureFlags, SERVER_VERSION, TraceStep, TracedMessage, TracingServer};
-use crate::nats::json::{ToJson, go_text};
+use crate::nats::api::{
+    FeatureFlags, SERVER_VERSION, TraceEvent, TraceStep, TracedMessage, TracingServer, to_json,
+};
 use crate::nats::subject::{has_no_empty_token, is_literal};
 use crate::nats::{Headers, Message, Subject, TRACE_DEST, TRACE_DISABLED, TRACE_HOP, TRACE_ONLY};
 
@@ -24,9 +24,9 @@ pub(crate) struct Trace {
     pub(super) only: bool,
     /// The encodings that its sender accepts for the trace.
     packing: Option<Arc<str>>,
-    /// The message as it was received, and its events on this server, as JSON.
-    request: String,
-    steps: String,
+    /// The message as it was received, and its events on this server.
+    request: TracedMessage,
+    pub(super) steps: Vec<TraceStep>,
     /// The prefix of its hops: the hop by which it came, and a dot.
     way: String,
     hops: u32,
@@ -47,40 +47,32 @@ pub(crate) type Traced = Option<Box<Trace>>;
 pub(crate) struct Untraceable;
 
 impl Trace {
-    /// Adds an event to the trace.
-    pub(super) fn note(
-        &mut self,
-        now: Time,
-        what: &'static str,
-        fields: &[(&'static str, &dyn ToJson)],
-    ) {
-        let comma = if self.steps.is_empty() { "" } else { "," };
-        let step = TraceStep { what, at: now.into(), fields };
-        self.steps.push_str(comma);
-        self.steps.push_str(&go_text(&step));
-    }
-
     /// Records the mapping of the message's subject, and the service it is for. Returns whether the message
     /// is only traced.
     pub(crate) fn renamed(&mut self, now: Time, to: &Subject, mapped: bool, service: bool) -> bool {
         if mapped {
-            self.note(now, TraceStep::MAPPING, &[("to", to)]);
+            self.steps.push(TraceStep {
+                to: Some(to.clone()),
+                ..TraceStep::new(TraceStep::MAPPING, now)
+            });
         }
         if service {
-            self.note(now, TraceStep::SERVICE, &[("acc", &"$SYS"), ("from", to), ("to", to)]);
+            self.steps.push(TraceStep {
+                acc: Some("$SYS"),
+                from: Some(to.clone()),
+                to: Some(to.clone()),
+                ..TraceStep::new(TraceStep::SERVICE, now)
+            });
         }
         self.only
     }
 }
 
 /// Returns the headers of a message, each with all its values.
-fn all(headers: &Headers) -> serde_json::Map<String, Value> {
-    let mut all = serde_json::Map::new();
+fn all(headers: &Headers) -> BTreeMap<String, Vec<String>> {
+    let mut all = BTreeMap::<_, Vec<_>>::new();
     for (name, value) in headers.iter() {
-        let values = all.entry(name).or_insert_with(|| Value::Array(Vec::new()));
-        if let Value::Array(values) = values {
-            values.push(value.trim_end().into());
-        }
+        all.entry(name.into()).or_default().push(value.trim_end().into());
     }
     all
 }
@@ -116,22 +108,22 @@ impl Router {
             dest: dest.into(),
             only,
             packing: headers.get("Accept-Encoding").map(Into::into),
-            request: go_text(&request),
-            steps: String::new(),
+            request,
+            steps: Vec::new(),
             way: headers.get(TRACE_HOP).map(|hop| format!("{hop}.")).unwrap_or_default(),
             hops: 0,
             to: Vec::new(),
             stream: None,
         };
-        let of_client: &[(&'static str, &dyn ToJson)] = &[
-            ("kind", &kind),
-            ("cid", &cid),
-            ("name", &name),
-            ("acc", &"$G"),
-            ("subj", &message.subject),
-            ("error", &error),
-        ];
-        trace.note(now, TraceStep::INGRESS, of_client);
+        trace.steps.push(TraceStep {
+            kind,
+            cid,
+            name,
+            acc: Some("$G"),
+            subj: Some(message.subject.clone()),
+            error: error.map(Into::into),
+            ..TraceStep::new(TraceStep::INGRESS, now)
+        });
         Ok(Some(Box::new(trace)))
     }
 
@@ -168,11 +160,14 @@ impl Router {
         trace.hops += 1;
         let hop: Arc<str> = format!("{}{}", trace.way, trace.hops).into();
         let (kind, cid, name) = self.link_end(target);
-        trace.note(
-            now,
-            TraceStep::EGRESS,
-            &[("kind", &kind), ("cid", &cid), ("name", &name), ("hop", &hop), ("error", &error)],
-        );
+        trace.steps.push(TraceStep {
+            kind,
+            cid,
+            name,
+            hop: Some(Arc::clone(&hop)),
+            error: error.map(Into::into),
+            ..TraceStep::new(TraceStep::EGRESS, now)
+        });
         if error.is_none() {
             trace.to.extend(match target {
                 Target::Leaf(conn) => self.leafs.get(conn).map(|leaf| leaf.peer),
@@ -215,15 +210,15 @@ impl Router {
                 trace.to.extend(client.filter(|_| !is_own_echo).map(|client| client.peer));
                 let (kind, cid, name) = self.client_end(*conn);
                 let error = is_own_echo.then_some("Not delivered because of no echo");
-                let to: &[(&'static str, &dyn ToJson)] = &[
-                    ("kind", &kind),
-                    ("cid", &cid),
-                    ("name", &name),
-                    ("sub", &sub.map(|sub| &sub.subject)),
-                    ("queue", &sub.and_then(|sub| sub.queue.as_ref())),
-                    ("error", &error),
-                ];
-                trace.note(now, TraceStep::EGRESS, to);
+                trace.steps.push(TraceStep {
+                    kind,
+                    cid,
+                    name,
+                    sub: sub.map(|sub| sub.subject.clone()),
+                    queue: sub.and_then(|sub| sub.queue.clone()),
+                    error: error.map(Into::into),
+                    ..TraceStep::new(TraceStep::EGRESS, now)
+                });
                 trace.only
             }
             Target::Stream(stream) => {
@@ -252,15 +247,9 @@ impl Router {
             seq: self.traces.published,
             time: now.into(),
         };
-        let hops =
-            if trace.hops == 0 { String::new() } else { format!(",\"hops\":{}", trace.hops) };
-        let json = format!(
-            "{{\"server\":{},\"request\":{}{hops},\"events\":[{}]}}",
-            go_text(&server),
-            trace.request,
-            trace.steps
-        );
-        let mut message = Message::new(Arc::clone(&trace.dest), json);
+        let event =
+            TraceEvent { server, request: &trace.request, hops: trace.hops, events: &trace.steps };
+        let mut message = Message::new(Arc::clone(&trace.dest), to_json(&event));
         if let Some(packing) = trace.packing.as_deref().map(str::to_ascii_lowercase) {
             let is_snappy = packing.contains("snappy") || packing.contains("s2");
             if is_snappy {

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use crate::jetstream::stream::{StreamCommand, Taken};
 use crate::kernel::Time;
 use crate::nats::api::{ApiError, TraceStep};
-use crate::nats::json::ToJson;
 use crate::nats::{LAST_SUBJECT_SEQUENCE, Message, TRACE_DEST, TRACE_DISABLED};
 
 use super::trace::Trace;
@@ -104,13 +103,13 @@ impl Traces {
             }
             _ => {}
         }
-        let fields: &[(&'static str, &dyn ToJson)] = &[
-            ("stream", &waiting.stream),
-            ("subject", &subject),
-            ("nointerest", &unwanted),
-            ("error", &error),
-        ];
-        waiting.trace.note(now, TraceStep::STREAM, fields);
+        waiting.trace.steps.push(TraceStep {
+            stream: Some(waiting.stream.clone()),
+            subject: subject.cloned(),
+            nointerest: unwanted,
+            error,
+            ..TraceStep::new(TraceStep::STREAM, now)
+        });
         let is_complete = waiting.index.is_none();
         (is_complete.then(|| self.waiting.remove(*at).trace), goes_on)
     }

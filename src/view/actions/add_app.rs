@@ -48,7 +48,7 @@ mod tests {
             ("subscriber", r#""core":{"subject":"orders.>""#),
         ] {
             let spec = new_app(&world, kind, None).expect(kind);
-            let text = crate::nats::json::text(&spec);
+            let text = serde_json::to_string(&spec).unwrap();
             assert!(text.contains(said), "{text}");
             assert_eq!(spec.name, format!("{kind}-1"));
             world.give(&crate::world::Input::AddClient(spec)).expect("possible");
@@ -57,7 +57,7 @@ mod tests {
         assert_eq!(second.name, "worker-2");
         let stream = Entity::Stream { cluster: 0, name: "ORDERS".into() };
         let reader = new_app(&world, "subscriber", Some(&stream)).expect("a subscriber");
-        let text = crate::nats::json::text(&reader);
+        let text = serde_json::to_string(&reader).unwrap();
         assert!(text.contains(r#""ordered":{"stream":"ORDERS""#), "{text}");
         assert!(new_app(&world, "broker", None).is_none());
     }

@@ -3,11 +3,12 @@
 use std::str::from_utf8;
 use std::sync::Arc;
 
+use serde_json::json;
+
 use crate::client::Unanswered;
 use crate::client::kv::Operation;
 use crate::console::form::filled;
 use crate::console::{domain, literal, origin};
-use crate::nats::json::{text, to_value};
 use crate::world::bucket::{Kind, Object, ObjectStore, Place, Revision};
 use crate::world::{StreamView, World};
 
@@ -213,22 +214,22 @@ impl<'a> Selected<'a> {
     fn setting(&self, name: &str) -> Option<String> {
         let config = match self.entity {
             Entity::Consumer { cluster, stream, name } => {
-                to_value(&**self.world.consumer(*cluster, stream, name)?.config()?)
+                json!(**self.world.consumer(*cluster, stream, name)?.config()?)
             }
-            _ => to_value(&**self.world.stream(self.place(), stream_of(self.entity)?)?.config()?),
+            _ => json!(**self.world.stream(self.place(), stream_of(self.entity)?)?.config()?),
         };
         Some(match config.get(name) {
             None => String::new(),
             Some(serde_json::Value::String(word)) => word.clone(),
             Some(serde_json::Value::Array(all)) => {
                 let word = |value: &serde_json::Value| {
-                    value.as_str().map_or_else(|| text(value), str::to_owned)
+                    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
                 };
                 let all: Vec<String> = all.iter().map(word).collect();
                 // Subjects stand in one line, sources in a line each.
                 all.join(if name == "subjects" { "," } else { "\n" })
             }
-            Some(value) => text(value),
+            Some(value) => value.to_string(),
         })
     }
 

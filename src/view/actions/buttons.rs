@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use serde_json::json;
+
 use crate::client::{Call, Draft};
 use crate::kernel::ProcId;
 use crate::world::{Input, World};
@@ -46,7 +48,7 @@ pub(crate) fn delete_action(
     }
     let (_, client) = client_of(world, cluster)?;
     let subject = format!("$JS.API.STREAM.MSG.DELETE.{stream}");
-    let call = Call::Api { subject, body: format!(r#"{{"seq":{seq}}}"#) };
+    let call = Call::Api { subject, body: json!({ "seq": seq }).to_string() };
     let input = Input::Call { client, call };
     let label = format!("Delete message {seq}");
     Some(Action { label, fault: false, kind: ActionKind::Remove, input })

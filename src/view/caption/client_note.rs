@@ -5,7 +5,6 @@ use crate::client::{self, Answer, Behaviour, Call, OpRecord, Outcome, Task};
 use crate::console::TRACES;
 use crate::kernel::{CloseReason, EventKind, ProcId};
 use crate::nats::api::{ApiError, PubAck};
-use crate::nats::json;
 use crate::view::base::format::{brief, count};
 use crate::view::base::names::Names;
 use crate::view::base::traffic_class::{Class, is_error};
@@ -181,7 +180,7 @@ pub(super) fn ended(out: CaptionBuilder, outcome: &Outcome) -> CaptionBuilder {
                 let out = out.fault().text(" gets an error: the stream rejected its message");
                 return error_text(out, refused);
             }
-            match acks.last().map(|ack| json::read::<PubAck>(&ack.payload)) {
+            match acks.last().map(|ack| serde_json::from_slice::<PubAck>(&ack.payload)) {
                 Some(Ok(ack)) => out
                     .text(" gets the ack: ")
                     .code(&ack.stream)
@@ -213,7 +212,7 @@ pub(super) fn ended(out: CaptionBuilder, outcome: &Outcome) -> CaptionBuilder {
         }
         Outcome::Refused(answer) => {
             let out = out.fault().text(" gets an error: ");
-            match json::parse(&answer.payload) {
+            match serde_json::from_slice::<serde_json::Value>(&answer.payload) {
                 Ok(body) => out.code(body["error"]["description"].as_str().unwrap_or_default()),
                 Err(_) => out.code(&answer.text()),
             }

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use crate::nats::Message;
 use crate::nats::api::{ApiError, PubAck};
 use crate::nats::protocol::ServerOp;
-use crate::nats::{Message, json};
 use crate::server::Frame;
 use crate::view::base::traffic_class::{Class, TRACE, is_error};
 use crate::view::model::caption_builder::CaptionBuilder;
@@ -31,7 +31,7 @@ pub(super) fn kind_of_reply(message: &Message) -> Reply {
     let frame = Frame::Server(ServerOp::Msg { sid: Arc::from(""), message: message.clone() });
     match Class::of_frame(&frame) {
         Class::Rejection => Reply::Refused,
-        Class::Ack => match json::read::<PubAck>(&message.payload) {
+        Class::Ack => match serde_json::from_slice::<PubAck>(&message.payload) {
             Ok(ack) if ack.seq > 0 => Reply::Stored(ack),
             _ => Reply::Refused,
         },

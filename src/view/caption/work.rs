@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::client::Delivery;
 use crate::kernel::ProcId;
-use crate::nats::{Message, json};
+use crate::nats::Message;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::count;
 use crate::view::base::names::Names;
@@ -28,11 +28,9 @@ impl Pull {
         let (stream, consumer) = rest.split_once('.')?;
         let text = message.text();
         // An empty payload asks for one message, a bare number for that many; anything else is JSON.
-        let batch = text
-            .trim()
-            .parse()
-            .ok()
-            .or_else(|| json::parse(text.as_bytes()).ok()?.get("batch")?.as_u64());
+        let batch = text.trim().parse().ok().or_else(|| {
+            serde_json::from_str::<serde_json::Value>(&text).ok()?.get("batch")?.as_u64()
+        });
         Some(Self { stream: stream.into(), consumer: consumer.into(), batch: batch.unwrap_or(1) })
     }
 

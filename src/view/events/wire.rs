@@ -6,9 +6,13 @@
 
 use std::sync::Arc;
 
+use serde::Serialize;
+use serde_json::json;
+
 use crate::jetstream::raft::{self, Entry};
 use crate::kernel::{EventKind, ProcessTypes};
 use crate::nats::codec::{write_client_op, write_server_op};
+use crate::nats::go_json;
 use crate::nats::{Message, Subject};
 use crate::server::{
     Account, DOMAIN_QUEUE, Frame, GroupEntry, LeafOp, META, MetaCommand, MoveStep, RaftFrame,
@@ -163,7 +167,7 @@ fn write_routed(
 
 fn route_line(op: &RouteOp) -> String {
     match op {
-        RouteOp::Info { name } => format!("INFO {{\"server_name\":\"{name}\"}}"),
+        RouteOp::Info { name } => format!("INFO {}", json!({ "server_name": name })),
         RouteOp::Sub { account, subject, queue, weight, origin } => {
             let queue = queue.as_ref().map_or_else(String::new, |q| format!(" {q} {weight}"));
             format!("{} {subject}{queue}", interest_verb("+", *account, origin.as_deref()))
@@ -193,15 +197,22 @@ fn leaf_queues<'a>(queues: impl Iterator<Item = &'a Subject>) -> impl Iterator<I
 }
 
 fn leaf_line(op: &LeafOp) -> String {
+    #[derive(Serialize)]
+    struct Body<'a> {
+        server_name: &'a str,
+        cluster: &'a str,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        domain: Option<&'a str>,
+    }
     let verb = op.verb();
     match op {
         LeafOp::Info(info) | LeafOp::Connect(info) => {
-            let domain = info
-                .domain
-                .as_ref()
-                .map_or_else(String::new, |domain| format!(",\"domain\":\"{domain}\""));
-            let (name, cluster) = (&info.name, &info.cluster);
-            format!("{verb} {{\"server_name\":\"{name}\",\"cluster\":\"{cluster}\"{domain}}}")
+            let body = Body {
+                server_name: &info.name,
+                cluster: &info.cluster,
+                domain: info.domain.as_deref(),
+            };
+            format!("{verb} {}", go_json::to_json_text(&body))
         }
         LeafOp::Sub { subject, queue, weight } => {
             let queue = leaf_queues(queue.iter()).next();

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::client::behaviour::{Job, Knob, KvApp, KvAppData};
 use crate::client::{Activity, Behaviour, Call, Client, Counters, OpId, OpRecord, Outcome};
 use crate::kernel::{ProcId, ProcState};
+use crate::nats::Message;
 use crate::nats::api::PubAck;
-use crate::nats::{Message, json};
 use crate::view::actions::buttons::publish_action;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, count, escaped, grouped, short};
@@ -341,11 +341,11 @@ fn outcome_text(outcome: &Outcome) -> String {
 
 /// Returns an answer of JetStream in a few words, and any other as it is.
 fn answer(reply: &Message) -> String {
-    let parsed = json::parse(&reply.payload).ok();
+    let parsed = serde_json::from_slice::<serde_json::Value>(&reply.payload).ok();
     let field = |name: &str| parsed.as_ref()?.get(name);
     let error = field("error").and_then(|error| error.get("description")?.as_str());
     let kind = field("type").and_then(|kind| kind.as_str()).unwrap_or_default();
-    match json::read::<PubAck>(&reply.payload) {
+    match serde_json::from_slice::<PubAck>(&reply.payload) {
         _ if error.is_some() => format!("error: {}", error.unwrap_or_default()),
         Ok(ack) if ack.seq > 0 => format!("stored in {} as message {}", ack.stream, ack.seq),
         _ if kind.starts_with("io.nats.jetstream.api.") => "done".to_owned(),

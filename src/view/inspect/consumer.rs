@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
+use serde_json::json;
+
 use crate::kernel::{ProcState, Time};
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo};
-use crate::nats::json::to_value;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, count, grouped};
 use crate::view::base::names::Names;
@@ -72,7 +73,7 @@ fn badges(view: &ConsumerView<'_>, info: &ConsumerInfo) -> Vec<Badge> {
     let kind = if config.is_push() { "push" } else { "pull" };
     let mut badges = vec![
         badge(kind, Token::Deliver),
-        badge(format!("ack {}", one_line(&to_value(&config.ack_policy))), Token::Muted),
+        badge(format!("ack {}", one_line(&json!(config.ack_policy))), Token::Muted),
         badge(if !config.durable_name.is_empty() { "durable" } else { "ephemeral" }, Token::Muted),
     ];
     if view.replicas.len() > 1 {
@@ -256,7 +257,7 @@ fn raft(names: Names<'_>, view: &ConsumerView<'_>, rows: usize) -> Vec<Section> 
 }
 
 fn config(config: &ConsumerConfig) -> Section {
-    settings(&to_value(config))
+    settings(&json!(config))
 }
 
 fn api(names: Names<'_>, cluster: usize, stream: &str, name: &str) -> Vec<Section> {

@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
+use serde_json::json;
+
 use crate::jetstream::sourcing::{Kind, Phase};
 use crate::nats::api::to_json_text;
-use crate::nats::json::to_value;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, count, escaped, grouped};
 use crate::view::base::names::Names;
@@ -113,7 +114,7 @@ fn about(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
         list.push(fact("starts at", format!("sequence {}", flow.source.opt_start_seq)));
     }
     if let Some(start) = &flow.source.opt_start_time {
-        list.push(fact("starts at", one_line(&to_value(start))));
+        list.push(fact("starts at", one_line(&json!(start))));
     }
     list.push(fact(
         "sequences",

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use crate::nats::json;
 use crate::nats::time::rfc3339;
 use crate::view::actions::buttons::delete_action;
 use crate::view::base::entity::Entity;
@@ -67,7 +66,7 @@ pub(super) fn inspect(
             sections.push(Section::Code {
                 title: Some("Data".to_owned()),
                 text: escaped(&message.payload, 10_000),
-                json: json::parse(&message.payload).is_ok(),
+                json: serde_json::from_slice::<serde_json::Value>(&message.payload).is_ok(),
             });
         }
     }

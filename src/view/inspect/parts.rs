@@ -4,7 +4,6 @@ use serde_json::Value;
 
 use crate::jetstream::raft::Role;
 use crate::kernel::{ProcId, ProcState, Span};
-use crate::nats::json;
 use crate::server::GroupRaft;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::brief;
@@ -73,8 +72,8 @@ pub(super) fn state_badge(state: Option<ProcState>) -> Badge {
 }
 
 pub(super) fn json(title: &str, text: &str) -> Section {
-    let pretty = json::parse(text.as_bytes())
-        .map_or_else(|_| text.to_owned(), |value| json::pretty(&json::text(&value)).join("\n"));
+    let pretty = serde_json::from_str::<Value>(text)
+        .map_or_else(|_| text.to_owned(), |value| format!("{value:#}"));
     Section::Code { title: Some(title.to_owned()), text: pretty, json: true }
 }
 
@@ -155,7 +154,7 @@ pub(super) fn one_line(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
         Value::Array(values) => values.iter().map(one_line).collect::<Vec<_>>().join(", "),
-        other => json::text(other),
+        other => other.to_string(),
     }
 }
 

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use serde_json::json;
+
 use crate::kernel::ProcState;
-use crate::nats::json::to_value;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, count, escaped, grouped, size};
 use crate::view::base::names::Names;
@@ -86,7 +87,7 @@ fn badges(view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Badge> {
         .enumerate()
         .map(|(n, word)| badge(word, if n == 0 { stream_tone(config) } else { Token::Muted }))
         .collect();
-    badges.push(badge(one_line(&to_value(&config.storage)), Token::Muted));
+    badges.push(badge(one_line(&json!(config.storage)), Token::Muted));
     if view.leader().is_none() {
         badges.push(badge("no leader", Token::Fault));
     }
@@ -260,7 +261,7 @@ fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
 }
 
 fn config_facts(best: &Replica<'_>) -> Section {
-    settings(&to_value(&**best.stream.config()))
+    settings(&json!(**best.stream.config()))
 }
 
 fn api(names: Names<'_>, cluster: usize, name: &str) -> Vec<Section> {

@@ -259,8 +259,8 @@ mod tests {
     fn a_shared_session_tells_which_files_it_has_not() {
         let here = put("cli", "b", Content::file("a.txt", "hello"), "a.txt");
         assert_eq!(missing([&here].into_iter()), None);
-        let text = crate::nats::json::text(&here);
-        let there: Input = crate::nats::json::read(text.as_bytes()).expect("readable");
+        let text = serde_json::to_string(&here).unwrap();
+        let there: Input = serde_json::from_str(&text).expect("readable");
         let told = missing([&there].into_iter()).expect("told");
         assert!(told.contains("a.txt (5 B, SHA-256=LPJNul"), "{told}");
     }

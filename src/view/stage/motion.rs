@@ -2,7 +2,7 @@
 
 use crate::kernel::{EventId, EventKind, ProcId, Time};
 use crate::nats::api::PubAck;
-use crate::nats::{TRACE_DEST, TRACE_DISABLED, json};
+use crate::nats::{TRACE_DEST, TRACE_DISABLED};
 use crate::server::Frame;
 use crate::world::World;
 
@@ -192,7 +192,9 @@ pub(in crate::view) fn tag(frame: &Frame, class: Class) -> Option<String> {
             short(&api_name(&message.subject), 22)
         }
         Class::Ack => {
-            let ack = json::read::<PubAck>(&message.payload).ok().filter(|ack| ack.seq > 0)?;
+            let ack = serde_json::from_slice::<PubAck>(&message.payload)
+                .ok()
+                .filter(|ack| ack.seq > 0)?;
             format!("seq {}", ack.seq)
         }
         Class::Rejection => "rejected".to_owned(),

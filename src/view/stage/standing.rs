@@ -4,7 +4,6 @@
 use crate::client::Outcome;
 use crate::kernel::{ProcId, ProcState, Time};
 use crate::nats::api::PubAck;
-use crate::nats::json;
 use crate::view::base::format::{count, grouped};
 use crate::view::base::names::Names;
 use crate::view::query::stream_content::{held_until, last_seq};
@@ -42,7 +41,7 @@ pub(super) fn acked(world: &World) -> Vec<Acked> {
         for (_, op) in client.ops().rev().take(CALLS).filter(|(_, op)| op.part_of.is_none()) {
             let Some(Outcome::Acked { acks, .. }) = op.outcome.as_deref() else { continue };
             for ack in acks {
-                let Ok(ack) = json::read::<PubAck>(&ack.payload) else { continue };
+                let Ok(ack) = serde_json::from_slice::<PubAck>(&ack.payload) else { continue };
                 let clusters = &world.topology().clusters;
                 let cluster = match &ack.domain {
                     Some(_) => clusters.iter().position(|cluster| cluster.domain == ack.domain),

@@ -3,8 +3,11 @@
 
 mod apply;
 pub mod faults;
-mod json;
+#[cfg(test)]
+mod json_tests;
 mod validate;
+
+use serde::{Deserialize, Serialize};
 
 use crate::client::{Behaviour, Call};
 use crate::kernel::LinkSpec;
@@ -16,7 +19,8 @@ pub use faults::{FAULTS, Fault, FaultKind};
 pub use validate::InputError;
 
 /// An input from outside. Servers are named `cluster/server`, clients by their name.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "input", rename_all = "snake_case")]
 pub enum Input {
     /// A client executes a call.
     Call {
@@ -53,6 +57,7 @@ pub enum Input {
         /// The client.
         client: String,
         /// The bytes.
+        #[serde(with = "base64_bytes")]
         bytes: Vec<u8>,
     },
     /// An outside application has read the server's output to a [`super::Role::Wire`] client.
@@ -62,8 +67,6 @@ pub enum Input {
         /// The number of operations it has read, from the first.
         operations: u64,
     },
-    /// A fault is injected, or one of a machine becomes neutral.
-    Fault(Fault),
     /// A crashed process starts again.
     Restart {
         /// The server or client.
@@ -94,4 +97,25 @@ pub enum Input {
         /// The properties.
         spec: LinkSpec,
     },
+    /// A fault is injected, or one of a machine becomes neutral.
+    #[serde(untagged)]
+    Fault(Fault),
+}
+
+/// Bytes as a string in base64.
+mod base64_bytes {
+    use base64::Engine;
+    use base64::engine::general_purpose::STANDARD;
+    use serde::de::Error;
+    use serde::{Deserialize, Deserializer, Serializer};
+
+    pub(super) fn serialize<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&STANDARD.encode(bytes))
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Vec<u8>, D::Error> {
+        STANDARD.decode(String::deserialize(deserializer)?).map_err(D::Error::custom)
+    }
 }

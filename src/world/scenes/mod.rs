@@ -8,8 +8,12 @@ mod two_regions;
 mod whole_picture;
 mod work_queue;
 
+use serde::Serialize;
+
 use super::{ClientSpec, Role, Setup, Topology};
 use crate::client::{Behaviour, Call};
+use crate::kernel::Span;
+use crate::nats::api::AckPolicy;
 
 pub use config_bucket::config_bucket;
 pub use object_store::object_store;
@@ -75,6 +79,25 @@ fn api(subject: &str, body: &str) -> Setup {
     does(Call::Api { subject: format!("$JS.API.{subject}"), body: body.to_owned() })
 }
 
+/// Returns the body that creates a durable pull consumer with an ack wait of 5 s.
+fn consumer_request(stream_name: &str, name: &str) -> String {
+    #[derive(Serialize)]
+    struct Request<'a> {
+        stream_name: &'a str,
+        config: Config<'a>,
+    }
+    #[derive(Serialize)]
+    struct Config<'a> {
+        name: &'a str,
+        durable_name: &'a str,
+        ack_policy: AckPolicy,
+        ack_wait: Span,
+    }
+    let (ack_policy, ack_wait) = (AckPolicy::Explicit, Span::secs(5));
+    let config = Config { name, durable_name: name, ack_policy, ack_wait };
+    serde_json::to_string(&Request { stream_name, config }).unwrap_or_default()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -87,7 +110,7 @@ mod tests {
             assert!(topology.clients.iter().any(|client| client.name == "cli"), "{}", scene.name);
             assert!(ALL[..n].iter().all(|other| other.name != scene.name));
             assert!(!scene.tries.is_empty());
-            let written = crate::nats::json::text(&topology);
+            let written = serde_json::to_string(&topology).unwrap();
             assert_eq!(Topology::from_json(&written), Ok(topology), "{}", scene.name);
         }
         assert!(find("no-such-scene").is_none());

@@ -4,7 +4,7 @@ use crate::client::Behaviour;
 use crate::client::behaviour::{Publisher, Worker};
 use crate::kernel::Span;
 
-use super::{Role, Scene, Topology, api, app, client};
+use super::{Role, Scene, Topology, api, app, client, consumer_request};
 
 pub(super) const SCENE: Scene = Scene {
     name: "three-retentions",
@@ -71,12 +71,8 @@ pub fn three_retentions() -> Topology {
     for (stream, consumer) in
         [("LIMITS", "audit"), ("INTEREST", "billing"), ("INTEREST", "mail"), ("WORK", "packers")]
     {
-        topology.setup.push(api(
-            &format!("CONSUMER.CREATE.{stream}.{consumer}"),
-            &format!(
-                r#"{{"stream_name":"{stream}","config":{{"name":"{consumer}","durable_name":"{consumer}","ack_policy":"explicit","ack_wait":5000000000}}}}"#
-            ),
-        ));
+        let body = consumer_request(stream, consumer);
+        topology.setup.push(api(&format!("CONSUMER.CREATE.{stream}.{consumer}"), &body));
     }
     topology
 }

@@ -1,11 +1,15 @@
 //! The whole picture: three regions that store their own orders and mirror each other, and a hub that
 //! collects all.
 
+use serde::Serialize;
+
 use crate::client::behaviour::{Job, KvApp, Publisher, Source, Subscriber, Worker};
 use crate::client::kv::{Bucket, Op, OpKind};
 use crate::client::object::{Content, Op as ObjectOp};
 use crate::client::{Behaviour, Call, Deliver, Dialect};
 use crate::kernel::{LinkSpec, Span};
+use crate::nats::api::{Discard, External, Retention, Storage, SubjectTransform};
+use crate::nats::go_json::is_default;
 use crate::world::{Cluster, ClusterLink};
 
 use super::{ClientSpec, Role, Scene, Setup, Topology, app, client};
@@ -162,17 +166,12 @@ fn gatherer(name: &str, stream: &str) -> ClientSpec {
 fn setup() -> Vec<Setup> {
     let mut setup = Vec::new();
     for Region { name, .. } in &REGIONS {
-        setup.push(stream(name, "ORDERS", r#""subjects":["orders.>"],"num_replicas":3"#));
-        setup.push(stream(
-            name,
-            "TASKS",
-            r#""subjects":["tasks.>"],"retention":"workqueue","num_replicas":3"#,
-        ));
-        setup.push(api(
-            name,
-            "CONSUMER.CREATE.TASKS.workers",
-            r#"{"stream_name":"TASKS","config":{"name":"workers","durable_name":"workers","ack_policy":"explicit","ack_wait":5000000000}}"#,
-        ));
+        setup.push(stream(name, &Stream::replicated("ORDERS", &["orders.>"])));
+        let retention = Retention::WorkQueue;
+        setup
+            .push(stream(name, &Stream { retention, ..Stream::replicated("TASKS", &["tasks.>"]) }));
+        let workers = super::consumer_request("TASKS", "workers");
+        setup.push(api(name, "CONSUMER.CREATE.TASKS.workers", &workers));
     }
     let first = &REGIONS[0];
     setup.push(bucket(first.name, Bucket { history: 5, ..Bucket::default() }));
@@ -181,11 +180,13 @@ fn setup() -> Vec<Setup> {
         let put = Op::key(OpKind::Put, "config", key).value(value);
         setup.push(asked(first.name, Call::Kv(Box::new(put))));
     }
-    setup.push(stream(
-        first.name,
-        "OBJ_assets",
-        r#""subjects":["$O.assets.C.>","$O.assets.M.>"],"num_replicas":3,"allow_rollup_hdrs":true,"allow_direct":true,"discard":"new""#,
-    ));
+    let assets = Stream {
+        allow_rollup_hdrs: true,
+        allow_direct: true,
+        discard: Discard::New,
+        ..Stream::replicated("OBJ_assets", &["$O.assets.C.>", "$O.assets.M.>"])
+    };
+    setup.push(stream(first.name, &assets));
     let motd =
         ObjectOp::put("assets", "motd.txt", Content::Text("Store files as messages.\n".into()));
     setup.push(asked(first.name, Call::Object(Box::new(motd))));
@@ -205,19 +206,67 @@ fn setup() -> Vec<Setup> {
             setup.push(mirror(at.name, "OBJ_assets", "OBJ_assets", first.name));
         }
     }
-    let sources = REGIONS.iter().map(|Region { name, short, .. }| {
-        format!(
-            r#"{{"name":"ORDERS","external":{{"api":"$JS.{name}.API","deliver":""}},"subject_transforms":[{{"src":"orders.>","dest":"{short}.orders.>"}}]}}"#
-        )
-    });
-    let sources: Vec<String> = sources.collect();
-    setup.push(stream(HUB, "ORDERS-GLOBAL", &format!(r#""sources":[{}]"#, sources.join(","))));
-    setup.push(stream(
-        HUB,
-        "HIGH-VALUE-ORDERS",
-        r#""sources":[{"name":"ORDERS-GLOBAL","filter_subject":"*.orders.premium.>"}]"#,
-    ));
+    let source = |Region { name, short, .. }: &Region| {
+        let (src, dest) = ("orders.>".to_owned(), format!("{short}.orders.>"));
+        Origin {
+            subject_transforms: vec![SubjectTransform { src, dest }],
+            ..Origin::external("ORDERS", name)
+        }
+    };
+    let sources = REGIONS.iter().map(source).collect();
+    setup.push(stream(HUB, &Stream { name: "ORDERS-GLOBAL", sources, ..Stream::default() }));
+    let filter_subject = "*.orders.premium.>";
+    let sources = vec![Origin { name: "ORDERS-GLOBAL", filter_subject, ..Origin::default() }];
+    setup.push(stream(HUB, &Stream { name: "HIGH-VALUE-ORDERS", sources, ..Stream::default() }));
     setup
+}
+
+/// The request for a stream. Unlike `StreamConfig` it has only what the scene sets, as a person would write it.
+#[derive(Default, Serialize)]
+struct Stream<'a> {
+    name: &'a str,
+    storage: Storage,
+    #[serde(skip_serializing_if = "is_default")]
+    subjects: &'a [&'a str],
+    #[serde(skip_serializing_if = "is_default")]
+    retention: Retention,
+    #[serde(skip_serializing_if = "is_default")]
+    num_replicas: u32,
+    #[serde(skip_serializing_if = "is_default")]
+    allow_rollup_hdrs: bool,
+    #[serde(skip_serializing_if = "is_default")]
+    allow_direct: bool,
+    #[serde(skip_serializing_if = "is_default")]
+    discard: Discard,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    mirror: Option<Origin<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    sources: Vec<Origin<'a>>,
+}
+
+impl<'a> Stream<'a> {
+    fn replicated(name: &'a str, subjects: &'a [&'a str]) -> Self {
+        Self { name, subjects, num_replicas: 3, ..Self::default() }
+    }
+}
+
+/// A mirror or source in such a request.
+#[derive(Default, Serialize)]
+struct Origin<'a> {
+    name: &'a str,
+    #[serde(skip_serializing_if = "str::is_empty")]
+    filter_subject: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    external: Option<External>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    subject_transforms: Vec<SubjectTransform>,
+}
+
+impl<'a> Origin<'a> {
+    fn external(name: &'a str, domain: &str) -> Self {
+        let external = External { api: format!("$JS.{domain}.API"), ..External::default() };
+        Self { name, external: Some(external), ..Self::default() }
+    }
 }
 
 fn asked(cluster: &str, call: Call) -> Setup {
@@ -229,16 +278,14 @@ fn api(cluster: &str, subject: &str, body: &str) -> Setup {
     asked(cluster, Call::Api { subject, body })
 }
 
-fn stream(cluster: &str, name: &str, fields: &str) -> Setup {
-    let body = format!(r#"{{"name":"{name}","storage":"file",{fields}}}"#);
-    api(cluster, &format!("STREAM.CREATE.{name}"), &body)
+fn stream(cluster: &str, config: &Stream<'_>) -> Setup {
+    let body = serde_json::to_string(config).unwrap_or_default();
+    api(cluster, &format!("STREAM.CREATE.{}", config.name), &body)
 }
 
 fn mirror(cluster: &str, name: &str, of: &str, domain: &str) -> Setup {
-    let fields = format!(
-        r#""num_replicas":3,"mirror":{{"name":"{of}","external":{{"api":"$JS.{domain}.API","deliver":""}}}}"#
-    );
-    stream(cluster, name, &fields)
+    let mirror = Some(Origin::external(of, domain));
+    stream(cluster, &Stream { mirror, ..Stream::replicated(name, &[]) })
 }
 
 fn bucket(cluster: &str, config: Bucket) -> Setup {

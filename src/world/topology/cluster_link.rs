@@ -3,46 +3,51 @@
 
 use std::collections::BTreeSet;
 
+use serde::{Deserialize, Serialize};
+
 use crate::kernel::{LinkSpec, Span};
-use crate::nats::json::{as_json, words};
 use crate::nats::subject::is_valid_pattern;
 
 use super::{Cluster, Topology, TopologyError};
 
 /// A link between two clusters.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct ClusterLink {
     /// The kind of link.
+    #[serde(default)]
     pub kind: LinkKind,
     /// The leaf: each of its servers dials a server of the other cluster.
     pub from: String,
     /// The hub.
     pub to: String,
     /// The properties of the network between any server of one cluster and any of the other.
+    #[serde(default = "default_link")]
     pub link: LinkSpec,
     /// Subjects that the leaf does not accept from the hub. It does not send them there either, which the
     /// name does not say, but the real server does.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deny_imports: Vec<String>,
     /// Subjects that the leaf does not send to the hub.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deny_exports: Vec<String>,
 }
 
-as_json! {
-    strict ClusterLink, from Self::leaf("", "");
-    kind, from required, to required, link, deny_imports omitempty, deny_exports omitempty,
-}
-
 /// The kind of a link between two clusters.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum LinkKind {
     /// Leaf node connections: each cluster is a JetStream domain of its own.
     #[default]
+    #[serde(rename = "leafnode")]
     Leaf,
     /// Gateways: both clusters are one super-cluster with one JetStream.
     Gateway,
 }
 
-words! { LinkKind: "leafnode" Leaf, "gateway" Gateway }
+const fn default_link() -> LinkSpec {
+    LinkSpec::latency(Span::millis(20))
+}
 
 impl ClusterLink {
     /// Returns a leaf link that denies nothing, with a latency of 20 ms.
@@ -51,7 +56,7 @@ impl ClusterLink {
             kind: LinkKind::Leaf,
             from: from.to_owned(),
             to: to.to_owned(),
-            link: LinkSpec::latency(Span::millis(20)),
+            link: default_link(),
             deny_imports: Vec::new(),
             deny_exports: Vec::new(),
         }

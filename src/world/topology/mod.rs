@@ -4,11 +4,14 @@ mod cluster_link;
 mod numbers;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
 
 use crate::client::behaviour::Job;
 use crate::client::{Behaviour, Call};
 use crate::kernel::{LinkSpec, Span, Time};
-use crate::nats::json::{self, as_json, words};
+use crate::nats::go_json::is_default;
 use crate::server::ServerSettings;
 
 pub use cluster_link::{ClusterLink, LinkKind};
@@ -17,72 +20,72 @@ pub use cluster_link::{ClusterLink, LinkKind};
 pub(super) const MOST_SERVERS: usize = 5;
 
 /// A world before it starts.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Topology {
     /// The seed of all randomness.
+    #[serde(default = "default_seed")]
     pub seed: u64,
     /// The date at which the simulation begins.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub start: Time,
     /// The clusters; each is its own JetStream.
     pub clusters: Vec<Cluster>,
     /// The links between clusters; unlinked clusters know nothing of each other.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<ClusterLink>,
     /// The clients that exist from the beginning.
+    #[serde(default)]
     pub clients: Vec<ClientSpec>,
     /// The calls that are executed, in order, before the world is shown: streams to create, subscriptions
     /// to make.
+    #[serde(default)]
     pub setup: Vec<Setup>,
 }
 
-as_json! {
-    strict Topology, from Self::of(Vec::new());
-    seed, start omitempty, clusters required, links omitempty, clients, setup,
-}
-
 /// A cluster of servers.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Cluster {
     /// Its name.
     pub name: String,
     /// Its JetStream domain, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
     /// The names of its servers, 1 to 5. A single server is no cluster: like a real one, it has no routes
     /// and no meta group.
     pub servers: Vec<String>,
     /// The settings of its servers, by name; servers that are not listed have the defaults.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub settings: BTreeMap<String, ServerSettings>,
     /// The links between its servers.
+    #[serde(default = "default_route")]
     pub route: LinkSpec,
     /// The links between its servers and their clients.
+    #[serde(default = "default_access")]
     pub access: LinkSpec,
 }
 
-as_json! {
-    strict Cluster, from Self::of(String::new(), Vec::new());
-    name required, domain omitempty, servers required, settings omitempty, route, access,
-}
-
 /// A client.
-#[derive(Debug, Clone, PartialEq, Default)]
+#[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct ClientSpec {
     /// Its name.
     pub name: String,
     /// The cluster it connects to.
     pub cluster: String,
     /// The server it connects to first; if `None`, the cluster's servers take turns.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub server: Option<String>,
     /// Its role.
+    #[serde(default)]
     pub role: Role,
     /// The subject and text that its Publish button sends, if it has one; `{{Count}}` counts up.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub publishes: Option<(String, String)>,
     /// Its behaviour, which begins when the setup is done.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub behaviour: Option<Behaviour>,
-}
-
-as_json! {
-    strict ClientSpec;
-    name required, cluster required, server omitempty, role, publishes omitempty,
-    behaviour omitempty,
 }
 
 impl ClientSpec {
@@ -115,7 +118,8 @@ impl ClientSpec {
 }
 
 /// The role of a client.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Role {
     /// A simulated application that publishes.
     #[default]
@@ -130,23 +134,20 @@ pub enum Role {
     Wire,
 }
 
-words! {
-    Role: "publisher" Publisher, "subscriber" Subscriber, "worker" Worker, "console" Console,
-        "wire" Wire
+impl fmt::Display for Role {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
 }
 
 /// A call that is executed before the world is shown.
-#[derive(Debug, Clone, PartialEq, Default)]
+#[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Setup {
     /// The client that executes it.
     pub client: String,
     /// The call.
     pub call: Call,
-}
-
-as_json! {
-    strict Setup;
-    client required, call required,
 }
 
 /// The reason why a topology is not possible.
@@ -218,21 +219,32 @@ pub enum TopologyError {
     },
 }
 
-/// The default link between two servers of a cluster.
-const ROUTE: LinkSpec = LinkSpec::latency(Span::micros(500));
-/// The default link between a client and its server.
-const ACCESS: LinkSpec = LinkSpec::latency(Span::micros(200));
+const fn default_seed() -> u64 {
+    42
+}
+
+/// Returns the default link between two servers of a cluster.
+const fn default_route() -> LinkSpec {
+    LinkSpec::latency(Span::micros(500))
+}
+
+/// Returns the default link between a client and its server.
+const fn default_access() -> LinkSpec {
+    LinkSpec::latency(Span::micros(200))
+}
 
 impl Cluster {
     pub(super) const fn of(name: String, servers: Vec<String>) -> Self {
         let settings = BTreeMap::new();
-        Self { name, domain: None, servers, settings, route: ROUTE, access: ACCESS }
+        Self {
+            name,
+            domain: None,
+            servers,
+            settings,
+            route: default_route(),
+            access: default_access(),
+        }
     }
-}
-
-as_json! {
-    lenient LinkSpec;
-    latency required, jitter, loss, bandwidth
 }
 
 impl Topology {
@@ -241,8 +253,10 @@ impl Topology {
     /// # Errors
     /// The reason why it is invalid.
     pub fn from_json(text: &str) -> Result<Self, TopologyError> {
-        let topology: Self =
-            json::read(text.as_bytes()).map_err(|why| TopologyError::Syntax(why.to_string()))?;
+        let mut json = serde_json::Deserializer::from_str(text);
+        let topology: Self = serde_path_to_error::deserialize(&mut json)
+            .map_err(|why| TopologyError::Syntax(why.to_string()))?;
+        json.end().map_err(|why| TopologyError::Syntax(why.to_string()))?;
         topology.validate()?;
         Ok(topology)
     }
@@ -254,7 +268,7 @@ impl Topology {
     }
 
     pub(super) const fn of(clusters: Vec<Cluster>) -> Self {
-        let (seed, start) = (42, Time::ZERO);
+        let (seed, start) = (default_seed(), Time::ZERO);
         Self { seed, start, clusters, links: Vec::new(), clients: Vec::new(), setup: Vec::new() }
     }
 

@@ -929,3 +929,11 @@ def _(c):
 def _(c):
     """After an orderly shutdown and a crash, it still knows its last sequence at the shutdown."""
     corrupt(c, "kill_server", True)
+
+
+@case("stream-pedantic-limits", "streams", "stream")
+def _(c):
+    """In pedantic mode, a limit below -1 is refused instead of corrected."""
+    c.connect()
+    for field in ["max_msgs", "max_msgs_per_subject", "max_bytes", "max_consumers", "max_msg_size"]:
+        c.stream("S", pedantic=True, **{field: -2})

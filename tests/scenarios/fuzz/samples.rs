@@ -11,7 +11,6 @@ use windtunnel::client::{Call, Draft};
 use windtunnel::jetstream::backup::{Backup, s2};
 use windtunnel::kernel::{LinkSpec, LoggedInput, Span};
 use windtunnel::lesson::link::{Link, SceneRef};
-use windtunnel::nats::json::go_text;
 use windtunnel::world::faults::{
     CLOCK, CORRUPT_LOG, CORRUPT_MESSAGE, CRASH, DUPLICATE, LOSE_ACK, LOSE_DISK, SLOW_DISK, STOP,
     WIN, partition,
@@ -158,9 +157,14 @@ fn inputs_for(world: &World) -> Vec<Input> {
 /// Returns a backup of the real server, an entry a line: name, time, sequence, headers and the rest.
 pub(super) fn backups() -> Vec<Vec<u8>> {
     let backup = Backup::unpack(include_bytes!("../../backup/orders.s2")).unwrap();
-    let mut lines = vec![format!("state.json|1|0||{}", go_text(&backup.state))];
+    let mut lines =
+        vec![format!("state.json|1|0||{}", windtunnel::nats::go_json::to_json_text(&backup.state))];
     for consumer in &backup.consumers {
-        lines.push(format!("consumers/{}|1|0||{}", consumer.config.name, go_text(consumer)));
+        lines.push(format!(
+            "consumers/{}|1|0||{}",
+            consumer.config.name,
+            windtunnel::nats::go_json::to_json_text(consumer)
+        ));
     }
     for message in &backup.messages {
         let headers = message.headers.as_ref().map_or(&b""[..], |headers| headers.block());

@@ -237,11 +237,11 @@ fn a_topology_that_cannot_be_says_why() {
         assert!(why.contains(wanted), "{why}");
     }
     let topology = hub_and_edge(2, 1);
-    let text = windtunnel::nats::json::text(&topology);
+    let text = serde_json::to_string(&topology).unwrap();
     assert_eq!(Topology::from_json(&text), Ok(topology));
     // Topologies from earlier versions have no links.
     let single = Topology::single("c", &["n1"]);
-    let text = windtunnel::nats::json::text(&single);
+    let text = serde_json::to_string(&single).unwrap();
     assert!(!text.contains("links"), "{text}");
     assert_eq!(Topology::from_json(&text), Ok(single));
 }

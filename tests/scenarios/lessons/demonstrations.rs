@@ -212,5 +212,5 @@ fn the_list_says_what_the_files_say() {
         }
     });
     let files: Vec<Entry> = files.collect();
-    assert_eq!(listed, files, "{}", windtunnel::nats::json::text(&files));
+    assert_eq!(listed, files, "{}", serde_json::to_string(&files).unwrap());
 }

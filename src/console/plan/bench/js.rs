@@ -1,5 +1,7 @@
 //! `nats bench js …`
 
+use serde::Serialize;
+
 use crate::client::{Answer, Call, Deliver, Outcome};
 use crate::console::format::comma;
 use crate::console::plan::Invocation;
@@ -9,7 +11,6 @@ use crate::console::plan::{OpView, Run, ScriptResult, Stop};
 use crate::kernel::Span;
 use crate::nats::api::response::Purged;
 use crate::nats::api::{AckPolicy, ConsumerConfig, ConsumerInfo, to_json_text};
-use crate::nats::json::as_json;
 
 use super::{Bench, MOST, sleep_text};
 
@@ -213,13 +214,10 @@ pub(super) fn stream<'l>(run: &mut Run<'_>, line: &'l Invocation) -> ScriptResul
 }
 
 fn create_consumer(run: &mut Run<'_>, line: &Invocation, stream: &str, batch: i64) -> ScriptResult {
+    #[derive(Serialize)]
     struct Body<'a> {
         stream_name: &'a str,
         config: ConsumerConfig,
-    }
-    as_json! {
-        written Body<'_>;
-        stream_name, config,
     }
     let config = ConsumerConfig {
         name: CONSUMER.to_owned(),

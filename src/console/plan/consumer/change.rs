@@ -1,5 +1,7 @@
 //! `nats consumer add`, `copy`, `edit` and `rm`.
 
+use serde::Serialize;
+
 use crate::console::format::pretty_json;
 use crate::console::plan::Invocation;
 use crate::console::plan::differences::print_differences;
@@ -7,7 +9,6 @@ use crate::console::plan::stream::{confirm, is_token};
 use crate::console::plan::{Run, ScriptResult};
 use crate::nats::api::response::Success;
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, to_json_text};
-use crate::nats::json::as_json;
 use crate::nats::subject;
 
 use super::{config, load, pick, pick_stream, show};
@@ -109,13 +110,10 @@ pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 
 /// Sends a configuration; an existing consumer of that name is updated.
 fn create(run: &mut Run<'_>, stream: &str, config: &ConsumerConfig) -> ScriptResult<ConsumerInfo> {
+    #[derive(Serialize)]
     struct Body<'a> {
         stream_name: &'a str,
         config: &'a ConsumerConfig,
-    }
-    as_json! {
-        written Body<'_>;
-        stream_name, config,
     }
     let mut endpoint = format!("CONSUMER.CREATE.{stream}");
     if !config.name.is_empty() {
@@ -141,7 +139,7 @@ fn own(config: &ConsumerConfig) -> ConsumerConfig {
 
 fn print_info(run: &mut Run<'_>, line: &Invocation, info: &ConsumerInfo) {
     if line.on("json") {
-        run.print_all(pretty_json(&to_json_text(info)));
+        run.print_all(pretty_json(info));
     } else {
         run.print_all(show::consumer(info, false));
     }

@@ -1,5 +1,7 @@
 //! `nats consumer ls`, `find` and `report`.
 
+use serde::Serialize;
+
 use crate::console::format::{comma, duration, pretty_json};
 use crate::console::plan::Invocation;
 use crate::console::plan::show::{ago, date};
@@ -8,7 +10,6 @@ use crate::console::plan::{Run, ScriptResult};
 use crate::console::table::{Cell, Table};
 use crate::kernel::Span;
 use crate::nats::api::{ConsumerInfo, ConsumerList, ConsumerNames, Stamp, to_json_text};
-use crate::nats::json::as_json;
 
 use super::pick_stream;
 use super::show::acks;
@@ -19,7 +20,7 @@ pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if line.on("names") || line.on("json") {
         let names = names(run, &stream)?;
         if line.on("json") {
-            run.print_all(pretty_json(&to_json_text(&names)));
+            run.print_all(pretty_json(&names));
         } else {
             run.print_all(names);
         }
@@ -186,12 +187,9 @@ fn all(run: &mut Run<'_>, stream: &str) -> ScriptResult<Vec<ConsumerInfo>> {
 }
 
 fn offset(offset: usize) -> String {
+    #[derive(Serialize)]
     struct Body {
         offset: usize,
-    }
-    as_json! {
-        written Body;
-        offset,
     }
     to_json_text(&Body { offset })
 }

@@ -1,5 +1,7 @@
 //! `nats consumer info`, `state`, `pause`, `resume`, `unpin` and `cluster step-down`.
 
+use serde::Serialize;
+
 use crate::console::format::{date_time, pretty_json, quoted};
 use crate::console::plan::Invocation;
 use crate::console::plan::cluster::{preferred, watch_election};
@@ -8,7 +10,6 @@ use crate::console::plan::{Run, ScriptResult};
 use crate::kernel::Span;
 use crate::nats::api::response::{Nothing, Success};
 use crate::nats::api::{ConsumerPaused, Moment, PriorityPolicy, to_json_text};
-use crate::nats::json::as_json;
 use crate::nats::time::utc;
 
 use super::config::moment;
@@ -23,7 +24,7 @@ const PAUSE: Span = Span::secs(3_600);
 pub(crate) fn info(run: &mut Run<'_>, line: &Invocation, state_only: bool) -> ScriptResult {
     let info = pick(run, line)?;
     if line.on("json") {
-        run.print_all(pretty_json(&to_json_text(&info)));
+        run.print_all(pretty_json(&info));
     } else {
         run.print_all(show::consumer(&info, state_only));
     }
@@ -77,10 +78,10 @@ fn send_pause(
     name: &str,
     until: Option<&Moment>,
 ) -> ScriptResult<ConsumerPaused> {
+    #[derive(Serialize)]
     struct Body<'a> {
         pause_until: &'a Moment,
     }
-    as_json! { written Body<'_>; pause_until }
     let body = until.map(|pause_until| to_json_text(&Body { pause_until })).unwrap_or_default();
     let paused: Result<ConsumerPaused, String> =
         run.api(&format!("CONSUMER.PAUSE.{stream}.{name}"), body)?;
@@ -89,12 +90,9 @@ fn send_pause(
 
 /// `nats consumer unpin`
 pub(crate) fn unpin(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    #[derive(Serialize)]
     struct Body<'a> {
         group: &'a str,
-    }
-    as_json! {
-        written Body<'_>;
-        group,
     }
     let info = pick(run, line)?;
     if info.config.priority_policy != PriorityPolicy::PinnedClient {

@@ -1,14 +1,17 @@
 //! Acknowledgements by clients: ack, nak, in progress, term, and ack with the next request.
 
+use serde::Deserialize;
+
 use crate::jetstream::consumer::ack_subject::AckSubject;
 use crate::jetstream::consumer::command::ConsumerCommand;
 use crate::jetstream::consumer::nanos::nanos;
 use crate::jetstream::consumer::output::{Happening, Output};
 use crate::jetstream::consumer::sequence::Pair;
 use crate::kernel::Span;
+use crate::nats::Subject;
 use crate::nats::api::{AckPolicy, ConsumerAdvisory};
+use crate::nats::go_json;
 use crate::nats::time::parse_go_duration;
-use crate::nats::{Subject, json};
 
 use super::Leader;
 
@@ -155,15 +158,14 @@ impl Leader<'_, '_> {
 /// Returns the delay in a negative acknowledgement, in nanoseconds. None if there is none or it cannot be
 /// read, which has the same effect.
 fn delay(argument: &[u8]) -> Option<i64> {
+    #[derive(Deserialize)]
+    struct Options {
+        #[serde(default)]
+        delay: i64,
+    }
     let argument = argument.trim_ascii();
     match argument.first()? {
-        b'{' => {
-            let value = json::parse(argument).ok()?;
-            match value.get("delay") {
-                None | Some(serde_json::Value::Null) => Some(0),
-                Some(delay) => delay.as_i64(),
-            }
-        }
+        b'{' => go_json::from_slice(argument).ok().map(|Options { delay }| delay),
         _ => parse_go_duration(std::str::from_utf8(argument).ok()?).ok(),
     }
 }

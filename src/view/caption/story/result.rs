@@ -2,8 +2,8 @@
 
 use crate::client::{Call, OpRecord, Outcome, kv, object};
 use crate::kernel::{EventKind, Time};
+use crate::nats::Message;
 use crate::nats::api::{ApiError, PubAck};
-use crate::nats::{Message, json};
 use crate::server::{self, Removal};
 use crate::view::base::entity::Entity;
 use crate::view::base::traffic_class::is_error;
@@ -119,7 +119,7 @@ fn acked<'a>(
         // The rejection has its own story with the reason.
         return warn(60, "error|{} gets the error: {}", &[me, Word::Refusal(refused)]);
     }
-    let ack = json::read::<PubAck>(&last.payload).ok()?;
+    let ack = serde_json::from_slice::<PubAck>(&last.payload).ok()?;
     if ack.duplicate {
         return tell(88, "duplicate|{} gets the ack: the stream had {} already", &[me, what]);
     }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::client::Task;
 use crate::console::capitalized;
 use crate::kernel::{EventKind, ProcId, Span};
-use crate::nats::{Message, json};
+use crate::nats::Message;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{brief, escaped, short, spelled};
 use crate::view::model::caption_builder::CaptionBuilder;
@@ -109,7 +109,8 @@ impl Word<'_> {
             Self::Value(value) => return out.code(&escaped(value, VALUE)),
             Self::Error(error) => return out.code(&error.to_string()),
             Self::Refusal(answer) => {
-                let body = json::parse(&answer.payload).unwrap_or_default();
+                let body = serde_json::from_slice::<serde_json::Value>(&answer.payload)
+                    .unwrap_or_default();
                 return out.code(body["error"]["description"].as_str().unwrap_or_default());
             }
             Self::Name(subject) => {

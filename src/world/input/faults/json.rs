@@ -1,60 +1,67 @@
 //! Faults in share links, where each has its own name, and so have its fields.
 
-use crate::nats::json::{self, Object, Writer, one_of};
+use serde::de::{self, DeserializeOwned};
+use serde::ser::SerializeMap;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::{Map, Value};
 
 use super::{Amount, BLACK_HOLE, FAULTS, Fault, PARTITION, partition};
 
-impl Fault {
-    /// Reads the fault of this name; `known` are the names of the other inputs.
-    pub(in crate::world) fn read(
-        tag: &str,
-        from: &mut Object<'_>,
-        known: &[&'static str],
-    ) -> json::Result<Self> {
-        if tag == PARTITION.tag {
-            return Ok(partition(&from.take::<Vec<_>>("sides"), from.take_or("silent", false)));
-        }
-        let Some(kind) = FAULTS.iter().find(|kind| kind.tag == tag) else {
-            let faults = FAULTS.iter().filter(|kind| ***kind != BLACK_HOLE).map(|kind| kind.tag);
-            let known: Vec<&str> = known.iter().copied().chain(faults).collect();
-            return Err(one_of("variant", tag, &known));
-        };
-        let names = kind.target.fields().iter().map(|field| from.take(field));
-        let mut fault = kind.fault(names.collect(), 0);
-        match &kind.amount {
-            Amount::None => {}
-            Amount::Switch(switch) => {
-                fault.value = i64::from(from.take_or(switch.field, false));
-            }
-            Amount::Duration(dial) => {
-                fault.value = i64::try_from(from.take::<u64>(dial.field)).unwrap_or(i64::MAX);
-            }
-            Amount::Offset(dial, _) => fault.value = from.take(dial.field),
-            Amount::Stream => fault.stream = from.take_or("stream", None),
-        }
-        Ok(fault)
-    }
-
-    /// Writes its name and fields.
-    pub(in crate::world) fn write_fields(&self, to: &mut Writer) {
+impl Serialize for Fault {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let kind = self.kind;
-        to.field("input", &kind.tag);
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("input", kind.tag)?;
         if kind.tag == PARTITION.tag {
+            map.serialize_entry("sides", &self.sides())?;
             // A link that is blocked in both directions is a partition of its two ends.
-            let silent = self.value != 0 || *kind == BLACK_HOLE;
-            to.field("sides", &self.sides()).field("silent", &silent);
-            return;
+            map.serialize_entry("silent", &(self.value != 0 || *kind == BLACK_HOLE))?;
+            return map.end();
         }
         for (field, name) in kind.target.fields().iter().zip(&self.at) {
-            to.field(field, name);
+            map.serialize_entry(field, name)?;
         }
         match &kind.amount {
             Amount::None => {}
-            Amount::Switch(switch) => drop(to.field(switch.field, &(self.value != 0))),
+            Amount::Switch(switch) => map.serialize_entry(switch.field, &(self.value != 0))?,
             Amount::Duration(dial) | Amount::Offset(dial, _) => {
-                to.field(dial.field, &self.value);
+                map.serialize_entry(dial.field, &self.value)?;
             }
-            Amount::Stream => drop(to.field("stream", &self.stream)),
+            Amount::Stream => map.serialize_entry("stream", &self.stream)?,
         }
+        map.end()
     }
+}
+
+impl<'de> Deserialize<'de> for Fault {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        from_fields(&Map::deserialize(deserializer)?).map_err(de::Error::custom)
+    }
+}
+
+fn from_fields(fields: &Map<String, Value>) -> Result<Fault, String> {
+    let is_on = |name| field::<Option<bool>>(fields, name).map(Option::unwrap_or_default);
+    let tag: String = field(fields, "input")?;
+    if tag == PARTITION.tag {
+        return Ok(partition(&field::<Vec<_>>(fields, "sides")?, is_on("silent")?));
+    }
+    let kind = FAULTS.iter().find(|kind| kind.tag == tag);
+    let kind = kind.ok_or_else(|| format!("there is no fault called {tag:?}"))?;
+    let names = kind.target.fields().iter().map(|name| field(fields, name));
+    let mut fault = kind.fault(names.collect::<Result<_, _>>()?, 0);
+    match &kind.amount {
+        Amount::None => {}
+        Amount::Switch(switch) => fault.value = is_on(switch.field)?.into(),
+        Amount::Duration(dial) => {
+            fault.value = field::<u64>(fields, dial.field)?.try_into().unwrap_or(i64::MAX);
+        }
+        Amount::Offset(dial, _) => fault.value = field(fields, dial.field)?,
+        Amount::Stream => fault.stream = field(fields, "stream")?,
+    }
+    Ok(fault)
+}
+
+/// Returns the value of a field; a missing one counts as null.
+fn field<T: DeserializeOwned>(fields: &Map<String, Value>, name: &str) -> Result<T, String> {
+    T::deserialize(fields.get(name).unwrap_or(&Value::Null)).map_err(|why| format!("{name}: {why}"))
 }

@@ -1,15 +1,21 @@
-//! Syntax errors in JSON, in the words of Go's library.
+//! Splits JSON into values, and describes syntax errors in the words of Go's library.
 //!
-//! Serde describes errors differently, so JSON that it refused is scanned once more here. The texts are
-//! those of the library that nats-server 2.15.1 is built with.
+//! `serde_json` has other error texts, and refuses strings that Go accepts.
+
+use std::fmt;
+
+use super::strings::{escape_char, is_printable, quote};
+
+/// The maximum number of objects and arrays within each other.
+const MAX_DEPTH: usize = 10_000;
 
 /// A syntax error in JSON.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Flaw {
+pub(super) enum SyntaxError {
     /// The text ends before the value does.
-    Ends,
+    UnexpectedEnd,
     /// A character is not allowed where it is.
-    Wrong {
+    Invalid {
         /// The error text, without the offset.
         text: String,
         /// The offset behind the character.
@@ -17,15 +23,102 @@ pub(super) enum Flaw {
     },
 }
 
-type Result<T> = std::result::Result<T, Flaw>;
+type Result<T> = std::result::Result<T, SyntaxError>;
+
+/// A well-formed value, as it is written.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Value<'a> {
+    pub(super) bytes: &'a [u8],
+    /// The position of its first byte in the body.
+    pub(super) offset: usize,
+}
+
+/// The kind of a value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Kind {
+    Null,
+    Bool,
+    Number,
+    String,
+    Array,
+    Object,
+}
+
+impl fmt::Display for Kind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&format!("{self:?}").to_ascii_lowercase())
+    }
+}
+
+impl Value<'_> {
+    pub(super) fn kind(self) -> Kind {
+        match self.bytes.first() {
+            Some(b'n') => Kind::Null,
+            Some(b't' | b'f') => Kind::Bool,
+            Some(b'"') => Kind::String,
+            Some(b'[') => Kind::Array,
+            Some(b'{') => Kind::Object,
+            _ => Kind::Number,
+        }
+    }
+
+    /// Returns whether another value is this one or a part of it.
+    pub(super) fn contains(self, other: Value<'_>) -> bool {
+        (self.offset..self.offset + self.bytes.len()).contains(&other.offset)
+    }
+
+    /// Returns the elements of an array, or the keys and values of an object in turn.
+    pub(super) fn children(self) -> impl Iterator<Item = Self> {
+        let mut scan = Scan { body: self.bytes, at: 0 };
+        std::iter::from_fn(move || {
+            // Each child follows the opening bracket, a comma or a colon.
+            scan.next().ok()?;
+            scan.at += 1;
+            if matches!(scan.next().ok()?, b']' | b'}') {
+                return None;
+            }
+            let child = scan.value().ok()?;
+            Some(Self { offset: self.offset + child.offset, ..child })
+        })
+    }
+
+    /// Returns the members of an object: keys with their values.
+    pub(super) fn members(self) -> impl Iterator<Item = (Self, Self)> {
+        let mut children = self.children();
+        std::iter::from_fn(move || children.next().zip(children.next()))
+    }
+}
+
+/// Returns the value of a body that must have exactly one.
+pub(super) fn only_value(body: &[u8]) -> Result<Value<'_>> {
+    let mut scan = Scan { body, at: 0 };
+    let value = scan.value()?;
+    if scan.next().is_ok() { Err(scan.invalid("after top-level value")) } else { Ok(value) }
+}
+
+/// Returns the values of a body up to the first syntax error, and that error.
+pub(super) fn all_values(body: &[u8]) -> (Vec<Value<'_>>, Option<SyntaxError>) {
+    let (mut scan, mut values) = (Scan { body, at: 0 }, Vec::new());
+    while scan.next().is_ok() {
+        match scan.value() {
+            Ok(value) => values.push(value),
+            Err(error) => return (values, Some(error)),
+        }
+    }
+    (values, None)
+}
 
 /// Skips the value that begins at this offset. Returns the offset behind it.
-pub(super) fn read_over(body: &[u8], from: usize) -> Result<usize> {
+fn skip_value(body: &[u8], from: usize) -> Result<usize> {
     let mut scan = Scan { body, at: from };
     // The closing brackets of the objects and arrays that are open.
     let mut open = Vec::new();
     loop {
         match scan.next()? {
+            b'{' | b'[' if open.len() == MAX_DEPTH => {
+                let text = "exceeded max depth".to_owned();
+                return Err(SyntaxError::Invalid { text, offset: scan.at + 1 });
+            }
             b'{' => {
                 scan.at += 1;
                 if scan.next()? != b'}' {
@@ -48,7 +141,7 @@ pub(super) fn read_over(body: &[u8], from: usize) -> Result<usize> {
             b't' => scan.literal("true")?,
             b'f' => scan.literal("false")?,
             b'n' => scan.literal("null")?,
-            _ => return Err(scan.wrong("looking for beginning of value")),
+            _ => return Err(scan.invalid("looking for beginning of value")),
         }
         // A value has ended, and perhaps those around it too.
         loop {
@@ -56,7 +149,7 @@ pub(super) fn read_over(body: &[u8], from: usize) -> Result<usize> {
             let next = scan.next()?;
             if next != b',' && next != *end {
                 let within = if *end == b'}' { "object key:value pair" } else { "array element" };
-                return Err(scan.wrong(&format!("after {within}")));
+                return Err(scan.invalid(&format!("after {within}")));
             }
             scan.at += 1;
             if next == b',' {
@@ -70,21 +163,23 @@ pub(super) fn read_over(body: &[u8], from: usize) -> Result<usize> {
     }
 }
 
-/// Returns the error of what follows a value, if anything does.
-pub(super) fn trailing(body: &[u8], from: usize) -> Option<Flaw> {
-    let mut scan = Scan { body, at: from };
-    scan.next().ok().map(|_| scan.wrong("after top-level value"))
-}
-
 struct Scan<'a> {
     body: &'a [u8],
     at: usize,
 }
 
-impl Scan<'_> {
+impl<'a> Scan<'a> {
+    /// Returns the next value, and moves behind it.
+    fn value(&mut self) -> Result<Value<'a>> {
+        self.next()?;
+        let offset = self.at;
+        self.at = skip_value(self.body, offset)?;
+        Ok(Value { bytes: &self.body[offset..self.at], offset })
+    }
+
     /// Returns the current byte.
     fn here(&self) -> Result<u8> {
-        self.body.get(self.at).copied().ok_or(Flaw::Ends)
+        self.body.get(self.at).copied().ok_or(SyntaxError::UnexpectedEnd)
     }
 
     /// Skips white space and returns the byte after it.
@@ -96,24 +191,27 @@ impl Scan<'_> {
     }
 
     /// Returns the error that the current character is not allowed here.
-    fn wrong(&self, place: &str) -> Flaw {
+    fn invalid(&self, context: &str) -> SyntaxError {
         let rest = self.body.get(self.at..).unwrap_or_default();
         let first = rest.utf8_chunks().next();
         let (quoted, len) = match first.and_then(|chunk| chunk.valid().chars().next()) {
-            Some(found) => (quoted(found, '\''), found.len_utf8()),
+            Some(found) => (escape_char(found, '\''), found.len_utf8()),
             None => (format!("\\x{:02x}", rest.first().copied().unwrap_or_default()), 1),
         };
-        Flaw::Wrong { text: format!("invalid character '{quoted}' {place}"), offset: self.at + len }
+        SyntaxError::Invalid {
+            text: format!("invalid character '{quoted}' {context}"),
+            offset: self.at + len,
+        }
     }
 
     /// Skips an object's key and the colon after it.
     fn key(&mut self) -> Result<()> {
         if self.next()? != b'"' {
-            return Err(self.wrong("looking for beginning of object key string"));
+            return Err(self.invalid("looking for beginning of object key string"));
         }
         self.string()?;
         if self.next()? != b':' {
-            return Err(self.wrong("after object key"));
+            return Err(self.invalid("after object key"));
         }
         self.at += 1;
         Ok(())
@@ -125,7 +223,7 @@ impl Scan<'_> {
             match self.here()? {
                 b'"' => break,
                 b'\\' => self.escape()?,
-                0..b' ' => return Err(self.wrong("in string")),
+                0..b' ' => return Err(self.invalid("in string")),
                 _ => self.at += 1,
             }
         }
@@ -135,36 +233,36 @@ impl Scan<'_> {
 
     fn escape(&mut self) -> Result<()> {
         let rest = self.body.get(self.at..).unwrap_or_default();
-        let len = match rest.get(1).ok_or(Flaw::Ends)? {
+        let len = match rest.get(1).ok_or(SyntaxError::UnexpectedEnd)? {
             b'"' | b'\\' | b'/' | b'b' | b'f' | b'n' | b'r' | b't' => 2,
             b'u' => {
                 let digits = rest.iter().skip(2).take(4);
                 if !digits.clone().all(u8::is_ascii_hexdigit) {
-                    return Err(self.wrong_escape(rest.len().min(6)));
+                    return Err(self.invalid_escape(rest.len().min(6)));
                 }
                 if digits.len() < 4 {
-                    return Err(Flaw::Ends);
+                    return Err(SyntaxError::UnexpectedEnd);
                 }
                 6
             }
-            _ => return Err(self.wrong_escape(2)),
+            _ => return Err(self.invalid_escape(2)),
         };
         self.at += len;
         Ok(())
     }
 
     /// Returns the error that the escape sequence here, `len` bytes long, is invalid.
-    fn wrong_escape(&self, len: usize) -> Flaw {
+    fn invalid_escape(&self, len: usize) -> SyntaxError {
         let offset = self.at + len;
         let found = String::from_utf8_lossy(self.body.get(self.at..offset).unwrap_or_default());
         let is_plain =
-            |c: char| c != '`' && c != char::REPLACEMENT_CHARACTER && c != ' ' && is_seen(c);
-        let sequence = if found.chars().all(is_plain) {
-            format!("`{found}`")
-        } else {
-            format!("\"{}\"", found.chars().map(|c| quoted(c, '"')).collect::<String>())
-        };
-        Flaw::Wrong { text: format!("invalid escape sequence {sequence} in string"), offset }
+            |c: char| c != '`' && c != char::REPLACEMENT_CHARACTER && c != ' ' && is_printable(c);
+        let sequence =
+            if found.chars().all(is_plain) { format!("`{found}`") } else { quote(&found) };
+        SyntaxError::Invalid {
+            text: format!("invalid escape sequence {sequence} in string"),
+            offset,
+        }
     }
 
     fn number(&mut self) -> Result<()> {
@@ -193,7 +291,7 @@ impl Scan<'_> {
     /// Skips one or more digits.
     fn digits(&mut self) -> Result<()> {
         if !self.here()?.is_ascii_digit() {
-            return Err(self.wrong("in numeric literal"));
+            return Err(self.invalid("in numeric literal"));
         }
         while self.here().is_ok_and(|byte| byte.is_ascii_digit()) {
             self.at += 1;
@@ -205,7 +303,7 @@ impl Scan<'_> {
         for wanted in literal.bytes() {
             if self.here()? != wanted {
                 let wanted = char::from(wanted);
-                return Err(self.wrong(&format!("in literal {literal} (expecting '{wanted}')")));
+                return Err(self.invalid(&format!("in literal {literal} (expecting '{wanted}')")));
             }
             self.at += 1;
         }
@@ -213,43 +311,21 @@ impl Scan<'_> {
     }
 }
 
-/// Returns whether Go prints a character unescaped.
-fn is_seen(c: char) -> bool {
-    c == ' ' || !c.is_control() && !c.is_whitespace()
-}
-
-/// Returns a character as Go prints it between such quotes.
-fn quoted(c: char, quote: char) -> String {
-    match c {
-        '\x07' => "\\a".to_owned(),
-        '\x08' => "\\b".to_owned(),
-        '\x0b' => "\\v".to_owned(),
-        '\x0c' => "\\f".to_owned(),
-        '\n' => "\\n".to_owned(),
-        '\r' => "\\r".to_owned(),
-        '\t' => "\\t".to_owned(),
-        c if c == quote || c == '\\' => format!("\\{c}"),
-        c if is_seen(c) => c.to_string(),
-        c if c.is_ascii() => format!("\\x{:02x}", u32::from(c)),
-        c => format!("\\u{:04x}", u32::from(c)),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn flaw(body: &[u8]) -> String {
-        match read_over(body, 0) {
+    fn outcome(body: &[u8]) -> String {
+        match skip_value(body, 0) {
             Ok(end) => format!("{end}"),
-            Err(Flaw::Ends) => "ends".to_owned(),
-            Err(Flaw::Wrong { text, offset }) => format!("{text} at offset {offset}"),
+            Err(SyntaxError::UnexpectedEnd) => "ends".to_owned(),
+            Err(SyntaxError::Invalid { text, offset }) => format!("{text} at offset {offset}"),
         }
     }
 
     /// All of them were observed on the real server.
     #[test]
-    fn what_is_wrong_is_told_in_gos_words() {
+    fn errors_are_in_gos_words() {
         for (body, text) in [
             (&b"{\"name\" x"[..], "invalid character 'x' after object key at offset 9"),
             (
@@ -295,20 +371,19 @@ mod tests {
             (b"{\"a\"", "ends"),
             (b" [{}, [], {\"a\": [true, -1.5e+3]}] x", "33"),
         ] {
-            assert_eq!(flaw(body), text, "{}", String::from_utf8_lossy(body));
+            assert_eq!(outcome(body), text, "{}", String::from_utf8_lossy(body));
         }
     }
 
     proptest::proptest! {
-        /// JSON that serde reads has no flaw; other text has one, except valid JSON that serde cannot read.
+        /// JSON that serde reads has no error; other text has one, except valid JSON that serde cannot read.
         #[test]
         fn it_agrees_with_serde(body in "[{}\\[\\],:\"a0-9.e\\\\untrl -]{0,16}") {
             let read = serde_json::from_str::<serde_json::Value>(&body);
-            let over = read_over(body.as_bytes(), 0);
-            let whole = over.as_ref().is_ok_and(|end| trailing(body.as_bytes(), *end).is_none());
+            let value = only_value(body.as_bytes());
             if read.is_ok() {
-                proptest::prop_assert!(whole, "{:?}", over);
-            } else if whole {
+                proptest::prop_assert!(value.is_ok(), "{:?}", value);
+            } else if value.is_ok() {
                 let why = read.unwrap_err().to_string();
                 let beyond = ["number out of range", "surrogate", "hex escape"];
                 proptest::prop_assert!(beyond.iter().any(|known| why.contains(known)), "{}", why);

@@ -1,0 +1,83 @@
+//! Writes JSON as Go does: with `<`, `>`, `&` and the two line separators escaped.
+
+use std::borrow::Cow;
+use std::io;
+
+use bytes::Bytes;
+use serde::Serialize;
+use serde::ser::SerializeMap;
+use serde_json::ser::{Formatter, Serializer};
+
+const ESCAPES: [(char, &str); 5] = [
+    ('<', r"\u003c"),
+    ('>', r"\u003e"),
+    ('&', r"\u0026"),
+    ('\u{2028}', r"\u2028"),
+    ('\u{2029}', r"\u2029"),
+];
+
+fn escape(text: &str) -> Cow<'_, str> {
+    if !text.contains(ESCAPES.map(|(special, _)| special)) {
+        return text.into();
+    }
+    ESCAPES.iter().fold(text.to_owned(), |text, (special, by)| text.replace(*special, by)).into()
+}
+
+struct GoFormatter;
+
+impl Formatter for GoFormatter {
+    fn write_string_fragment<W: io::Write + ?Sized>(
+        &mut self,
+        writer: &mut W,
+        fragment: &str,
+    ) -> io::Result<()> {
+        writer.write_all(escape(fragment).as_bytes())
+    }
+}
+
+/// Returns a value as `json.Marshal` writes it, or nothing if JSON cannot express its type.
+pub fn to_json_text<T: Serialize + ?Sized>(value: &T) -> String {
+    let mut bytes = Vec::with_capacity(128);
+    let written = value.serialize(&mut Serializer::with_formatter(&mut bytes, GoFormatter));
+    written.ok().and_then(|()| String::from_utf8(bytes).ok()).unwrap_or_default()
+}
+
+/// Returns the same as [`to_json_text`], as a payload.
+pub fn to_json<T: Serialize + ?Sized>(value: &T) -> Bytes {
+    to_json_text(value).into()
+}
+
+/// Returns a value as `json.MarshalIndent` writes it with two spaces.
+pub fn to_json_pretty<T: Serialize + ?Sized>(value: &T) -> String {
+    // The escaped characters can only occur in strings.
+    escape(&serde_json::to_string_pretty(value).unwrap_or_default()).into_owned()
+}
+
+/// Returns whether Go's `omitempty` leaves a value out; for `skip_serializing_if`.
+pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+/// Serializes an entry of a map unless Go's `omitempty` leaves it out.
+pub fn serialize_unless_default<M: SerializeMap, T: Serialize + Default + PartialEq>(
+    map: &mut M,
+    key: &str,
+    value: &T,
+) -> Result<(), M::Error> {
+    if is_default(value) { Ok(()) } else { map.serialize_entry(key, value) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn markup_is_escaped_as_go_does() {
+        assert_eq!(
+            to_json_text(&["a.>", "<b>&\"c\""]),
+            r#"["a.\u003e","\u003cb\u003e\u0026\"c\""]"#
+        );
+        assert_eq!(to_json_text("\u{2028}\u{1}\t"), r#""\u2028\u0001\t""#);
+        assert_eq!(to_json_pretty(&["a.>"]), "[\n  \"a.\\u003e\"\n]");
+    }
+}
