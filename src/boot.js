@@ -10,7 +10,7 @@ function address(relative) {
   return new URL(relative, document.baseURI).href;
 }
 
-/** Shows the theme that was asked for or chosen, before `src/app/theme.rs` is here to do it. */
+/** Shows the theme that was asked for or chosen, before `src/app/browser/theme.rs` is here to do it. */
 function showTheme() {
   let theme = new URLSearchParams(location.search).get("theme");
   try {

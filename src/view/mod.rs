@@ -24,7 +24,7 @@ pub mod stage;
 
 pub use base::entity::Entity;
 pub use base::palette::Token;
-pub use base::traffic_class::{Class, Shape};
+pub use base::traffic_class::{Class, Symbol};
 pub use model::lesson::LessonView;
 pub use model::{LayoutHints, Pace, ViewModel};
 pub use player::command::{LessonCommand, PlayerCommand};

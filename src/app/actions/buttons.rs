@@ -16,7 +16,7 @@ const USUAL: usize = 4;
 pub(crate) fn action_buttons(player: PlayerHandle, entity: &Entity) -> impl IntoView + use<> {
     let buttons = player.menu_actions(entity).into_iter();
     let mut usual: Vec<_> =
-        buttons.map(|(label, offer)| button(player, label, offer, entity)).collect();
+        buttons.map(|(label, action)| button(player, label, action, entity)).collect();
     let more = usual.split_off(usual.len().min(USUAL));
     let more = (!more.is_empty()).then(|| {
         view! {
@@ -40,14 +40,14 @@ pub(crate) fn action_buttons(player: PlayerHandle, entity: &Entity) -> impl Into
 pub(crate) fn button(
     player: PlayerHandle,
     label: String,
-    offer: MenuAction,
+    action: MenuAction,
     entity: &Entity,
 ) -> impl IntoView + use<> {
     let overlays = expect_context::<Overlays>();
     let entity = entity.clone();
     view! {
-        <button type="button" class="btn" on:click=move |_| overlays.start_action(player, offer, &entity)>
-            {Icon::of_offer(offer.line).view()}
+        <button type="button" class="btn" on:click=move |_| overlays.start_action(player, action, &entity)>
+            {Icon::of_offer(action.line).view()}
             <span>{label}</span>
         </button>
     }

@@ -43,23 +43,23 @@ pub(crate) fn ContextMenu() -> impl IntoView {
         });
         let name = format!("Actions for {title}");
         let selected = player.selection();
-        let offers = selected.iter().flat_map(|of| player.menu_actions(of)).collect::<Vec<_>>();
-        let offers = offers.into_iter().map(move |(label, offer)| {
+        let commands = selected.iter().flat_map(|of| player.menu_actions(of)).collect::<Vec<_>>();
+        let commands = commands.into_iter().map(move |(label, action)| {
             let selected = selected.clone();
-            let take = move |_| {
+            let start = move |_| {
                 if let Some(selected) = &selected {
-                    overlays.start_action(player, offer, selected);
+                    overlays.start_action(player, action, selected);
                 }
             };
             view! {
-                <button type="button" role="menuitem" tabindex="-1" class="menu__item" on:click=take>
-                    {Icon::of_offer(offer.line).view()}
+                <button type="button" role="menuitem" tabindex="-1" class="menu__item" on:click=start>
+                    {Icon::of_offer(action.line).view()}
                     <span>{label}</span>
                 </button>
             }
         });
-        let offers: Vec<_> = offers.collect();
-        let any = !(actions.is_empty() && offers.is_empty() && more.is_empty());
+        let commands: Vec<_> = commands.collect();
+        let any = !(actions.is_empty() && commands.is_empty() && more.is_empty());
         let items = move |actions: Vec<Action>| {
             actions.into_iter().map(|action| item(player, overlays, action)).collect_view()
         };
@@ -76,7 +76,7 @@ pub(crate) fn ContextMenu() -> impl IntoView {
                 >
                     <p class="kick" aria-hidden="true">{title}</p>
                     {items(actions)}
-                    {offers}
+                    {commands}
                     {items(more)}
                     {fault_levels(player, Some(overlays))}
                 </div>

@@ -18,20 +18,20 @@ pub(crate) fn fault_levels(player: PlayerHandle, menu: Option<Overlays>) -> impl
     let now = Memo::new(move |_| player.model.read().faults.levels.clone());
     // The choices, without the parts that change by themselves.
     let offered = Memo::new(move |_| {
-        let mut dials = now.get();
-        for choice in dials.iter_mut().flat_map(|dial| &mut dial.choices) {
+        let mut rows = now.get();
+        for choice in rows.iter_mut().flat_map(|levels| &mut levels.choices) {
             (choice.on, choice.refused) = (false, None);
         }
-        dials
+        rows
     });
-    let state = move |dial: usize, choice: usize| {
-        let choice = |dials: &Vec<FaultLevels>| dials.get(dial)?.choices.get(choice).cloned();
+    let state = move |levels: usize, choice: usize| {
+        let choice = |rows: &Vec<FaultLevels>| rows.get(levels)?.choices.get(choice).cloned();
         now.with(choice).map_or((false, None), |choice| (choice.on, choice.refused))
     };
-    let row = move |(d, dial): (usize, FaultLevels)| {
+    let row = move |(r, levels): (usize, FaultLevels)| {
         let value = |(c, FaultLevel { text, fault, input, .. }): (usize, FaultLevel)| {
-            let label = format!("{} {text}", dial.name);
-            let state = Memo::new(move |_| state(d, c));
+            let label = format!("{} {text}", levels.name);
+            let state = Memo::new(move |_| state(r, c));
             let on = move |here: bool| here.then(|| state.with(|(on, _)| on.to_string()));
             let refused = move || state.with(|(_, why)| why.clone());
             view! {
@@ -55,10 +55,10 @@ pub(crate) fn fault_levels(player: PlayerHandle, menu: Option<Overlays>) -> impl
                 </button>
             }
         };
-        let values = dial.choices.into_iter().enumerate().map(value).collect_view();
+        let values = levels.choices.into_iter().enumerate().map(value).collect_view();
         view! {
-            <div class="dial" role="group" aria-label=dial.name>
-                <p class="dial__name" aria-hidden="true">{Icon::of_action(dial.kind).view()} {dial.name}</p>
+            <div class="dial" role="group" aria-label=levels.name>
+                <p class="dial__name" aria-hidden="true">{Icon::of_action(levels.kind).view()} {levels.name}</p>
                 <div class="dial__values">{values}</div>
             </div>
         }

@@ -18,7 +18,7 @@ use crate::app::widgets::popover::Popover;
 pub(crate) fn FaultList() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let overlays = expect_context::<Overlays>();
-    let broken = Memo::new(move |_| player.model.read().faults.active.clone());
+    let active = Memo::new(move |_| player.model.read().faults.active.clone());
     let parties = Memo::new(move |_| player.model.read().faults.parties.clone());
     let ticked = RwSignal::new(Vec::<String>::new());
     let done = RwSignal::new(0_u32);
@@ -26,7 +26,7 @@ pub(crate) fn FaultList() -> impl IntoView {
         {Icon::Bolt.view()}
         <span>"Faults"</span>
         {move || {
-            let count = broken.with(Vec::len);
+            let count = active.with(Vec::len);
             (count > 0).then(|| view! { <span class="fault-list__count">{format!("{count} active")}</span> })
         }}
     };
@@ -77,9 +77,9 @@ pub(crate) fn FaultList() -> impl IntoView {
                 <button
                     type="button"
                     class="btn"
-                    aria-disabled=move || broken.with(Vec::is_empty).to_string()
+                    aria-disabled=move || active.with(Vec::is_empty).to_string()
                     on:click=move |_| {
-                        if !broken.with_untracked(Vec::is_empty) {
+                        if !active.with_untracked(Vec::is_empty) {
                             player.apply_input(Input::HealAll);
                             // The effect should be visible.
                             close();
@@ -89,7 +89,7 @@ pub(crate) fn FaultList() -> impl IntoView {
                     {Icon::Heal.view()}
                     <span>"Heal all"</span>
                 </button>
-                {move || list(player, broken.get(), done)}
+                {move || list(player, active.get(), done)}
                 <p class="quiet">"To break one thing, select it."</p>
             </section>
             <section class="fault-list__part" data-testid="partition">
@@ -132,12 +132,12 @@ pub(crate) fn FaultList() -> impl IntoView {
 
 /// Returns the active faults. The panel closes when one is selected or the last one is healed; until then,
 /// the next one can be healed.
-fn list(player: PlayerHandle, broken: Vec<ActiveFault>, done: RwSignal<u32>) -> AnyView {
-    let is_last = broken.len() == 1;
-    if broken.is_empty() {
+fn list(player: PlayerHandle, active: Vec<ActiveFault>, done: RwSignal<u32>) -> AnyView {
+    let is_last = active.len() == 1;
+    if active.is_empty() {
         return view! { <p class="quiet">"Nothing is broken."</p> }.into_any();
     }
-    let rows = broken.into_iter().map(|ActiveFault { text, entity, heal_inputs }| {
+    let rows = active.into_iter().map(|ActiveFault { text, entity, heal_inputs }| {
         let label = format!("Heal: {text}");
         let show = move |_| {
             player.select(Some(entity.clone()));

@@ -28,7 +28,7 @@ const WATCHED: u64 = 1 << 20;
 
 /// The progress of the page with a file: reading it, or saving it through the browser.
 #[derive(Clone, PartialEq)]
-struct Work {
+struct FileProgress {
     what: String,
     done: u64,
     all: u64,
@@ -36,9 +36,9 @@ struct Work {
 
 /// The shared state of the panel's parts.
 #[derive(Clone, Copy)]
-struct Files {
+struct FileState {
     player: PlayerHandle,
-    work: RwSignal<Option<Work>>,
+    work: RwSignal<Option<FileProgress>>,
     /// The reason why a file was refused, or why a download failed.
     note: RwSignal<Option<String>>,
     /// The download to be saved when it ends.
@@ -49,7 +49,7 @@ struct Files {
 #[component]
 pub(crate) fn Files() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let files = Files {
+    let files = FileState {
         player,
         work: RwSignal::new(None),
         note: RwSignal::new(None),
@@ -101,7 +101,7 @@ pub(crate) fn Files() -> impl IntoView {
 }
 
 /// Returns the place to drop files on, which is also a button.
-fn target(files: Files, bucket: String, client: (ProcId, String)) -> impl IntoView {
+fn target(files: FileState, bucket: String, client: (ProcId, String)) -> impl IntoView {
     let over = RwSignal::new(false);
     let label = format!("Choose a file for {bucket}");
     let take = {
@@ -144,7 +144,7 @@ fn target(files: Files, bucket: String, client: (ProcId, String)) -> impl IntoVi
 
 /// Returns the progress of files, and errors. A bar is not drawn anew while its number goes up, so its button
 /// stays under the finger.
-fn progress(files: Files, panel: Memo<Option<FilePanel>>) -> impl IntoView {
+fn progress(files: FileState, panel: Memo<Option<FilePanel>>) -> impl IntoView {
     let work =
         Memo::new(move |_| files.work.with(|work| work.as_ref().map(|work| work.what.clone())));
     let transfers = Memo::new(move |_| {
@@ -217,7 +217,7 @@ fn bar(
 
 /// Returns the buttons that download objects.
 fn downloads(
-    files: Files,
+    files: FileState,
     client: (ProcId, String),
     bucket: String,
     objects: Vec<(String, u64, String)>,
@@ -243,7 +243,7 @@ fn downloads(
     }
 }
 
-impl Files {
+impl FileState {
     /// Reads the first of some files and uploads it to a store.
     fn upload(self, list: Option<web_sys::FileList>, bucket: &str, client: &(ProcId, String)) {
         let Some(list) = list else { return };
@@ -275,12 +275,12 @@ impl Files {
 
     /// Starts to show the page's work on a file.
     fn begin(self, what: String, all: u64) {
-        self.work.set(Some(Work { what, done: 0, all }));
+        self.work.set(Some(FileProgress { what, done: 0, all }));
     }
 
     /// Sets the number of finished bytes. Returns false if the user has cancelled the work.
     fn report_progress(self, what: &str, done: u64) -> bool {
-        let is_same = |work: &Work| work.what == what;
+        let is_same = |work: &FileProgress| work.what == what;
         if !self.work.with_untracked(|work| work.as_ref().is_some_and(is_same)) {
             return false;
         }
@@ -351,9 +351,9 @@ impl Files {
     /// Saves the requested object, once it is there.
     fn save_finished_download(self) {
         let Some((client, op)) = self.wanted.get_untracked() else { return };
-        let Some(got) = self.player.download_result(client, op) else { return };
+        let Some(download) = self.player.download_result(client, op) else { return };
         self.wanted.set(None);
-        match got {
+        match download {
             Ok((name, chunks)) => {
                 let what = format!("Saving {name}");
                 self.begin(what.clone(), chunks.iter().map(|chunk| chunk.len() as u64).sum());

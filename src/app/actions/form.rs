@@ -36,7 +36,7 @@ struct FormState {
 
 impl FormState {
     /// Returns the line that the form writes.
-    fn written(self) -> String {
+    fn command_line(self) -> String {
         self.form.with(|form| form.as_ref().map(Form::line)).unwrap_or_default()
     }
 
@@ -46,8 +46,8 @@ impl FormState {
     }
 
     /// Returns the server's error about a field, or one that is about none.
-    fn refusal(self, player: PlayerHandle, about: Option<usize>) -> Option<impl IntoView> {
-        (self.rejected.get()? == about).then(|| refusal(player, self.answer.get()))
+    fn server_error(self, player: PlayerHandle, about: Option<usize>) -> Option<impl IntoView> {
+        (self.rejected.get()? == about).then(|| server_error(player, self.answer.get()))
     }
 
     /// Sets the value of a field.
@@ -122,14 +122,14 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
         Some(answer.err_code.and_then(|err_code| form.rejected(err_code)))
     });
     let tried = RwSignal::new(false);
-    let filling = FormState { form: overlays.form, tried, line, sent, answer, rejected };
+    let form_state = FormState { form: overlays.form, tried, line, sent, answer, rejected };
     let form = overlays.form.get_untracked();
     let fields = form.map(|form| form.fields).unwrap_or_default();
     let count = fields.len();
     let (mut first, mut more) = (Vec::new(), Vec::new());
     for (n, field) in fields.into_iter().enumerate().filter(|(_, field)| !field.is_fixed) {
         let rows = if field.is_first { &mut first } else { &mut more };
-        rows.push(row(player, filling, n, field));
+        rows.push(row(player, form_state, n, field));
     }
     let state = move || answer.with(|answer| answer.as_ref().map(|answer| answer.state));
     Effect::new(move |_| {
@@ -140,25 +140,26 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
             if let Some(name) = created.filter(|_| !screen.is_phone()) {
                 player.select_stream(&name);
             }
-        } else if let Some(Some(n)) = filling.rejected.get() {
+        } else if let Some(Some(n)) = form_state.rejected.get() {
             focus(&format!("#field-{n}"));
         }
     });
-    let waits = move || filling.sent.with(Option::is_some) && state() != Some(State::Failed);
+    let waits = move || form_state.sent.with(Option::is_some) && state() != Some(State::Failed);
     let submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
         if untrack(waits) {
             return;
         }
-        filling.tried.set(true);
-        let is_wrong =
-            |n: &usize| untrack(|| filling.read(*n, |field| field.error().is_some())) == Some(true);
+        form_state.tried.set(true);
+        let is_wrong = |n: &usize| {
+            untrack(|| form_state.read(*n, |field| field.error().is_some())) == Some(true)
+        };
         if let Some(n) = (0..count).find(is_wrong) {
             return focus(&format!("#field-{n}"));
         }
-        let line = untrack(|| filling.written());
-        filling.line.set(line.clone());
-        filling.sent.set(Some(player.outputs(&line).len()));
+        let line = untrack(|| form_state.command_line());
+        form_state.line.set(line.clone());
+        form_state.sent.set(Some(player.outputs(&line).len()));
         match screen.is_phone() {
             // The console's output would cover the inspector.
             true => player.enter_line(&line),
@@ -185,9 +186,9 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
                         }
                     })}
             </div>
-            {move || filling.refusal(player, None)}
+            {move || form_state.server_error(player, None)}
             <div class="form__foot">
-                <code aria-label="Command">{move || filling.written()}</code>
+                <code aria-label="Command">{move || form_state.command_line()}</code>
                 <button type="submit" class="btn pri" aria-disabled=move || waits().to_string()>
                     {move || if waits() { "Waiting…" } else { "Run" }}
                 </button>
@@ -197,7 +198,7 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
 }
 
 /// Returns the server's error in its own words, and the story of it.
-fn refusal(player: PlayerHandle, answer: Option<Output>) -> impl IntoView {
+fn server_error(player: PlayerHandle, answer: Option<Output>) -> impl IntoView {
     let (mut real, mut hints) = (Vec::new(), Vec::new());
     for line in answer.into_iter().flat_map(|answer| answer.lines) {
         match line.kind {
@@ -221,14 +222,14 @@ fn refusal(player: PlayerHandle, answer: Option<Output>) -> impl IntoView {
 }
 
 /// Returns a field with its label, its help and its error.
-fn row(player: PlayerHandle, filling: FormState, n: usize, first: Field) -> impl IntoView {
+fn row(player: PlayerHandle, form_state: FormState, n: usize, first: Field) -> impl IntoView {
     let id = format!("field-{n}");
     let (about, label) = (format!("{id}-about"), first.label());
-    let value = move || filling.read(n, |field| field.value.clone()).unwrap_or_default();
+    let value = move || form_state.read(n, |field| field.value.clone()).unwrap_or_default();
     let error = Memo::new(move |_| {
-        let error = filling.read(n, Field::error)??;
+        let error = form_state.read(n, Field::error)??;
         let is_empty = value().is_empty();
-        (!is_empty || filling.tried.get()).then(|| match error.hint() {
+        (!is_empty || form_state.tried.get()).then(|| match error.hint() {
             Some(hint) if !is_empty => format!("{error}. {hint}"),
             _ => error.to_string(),
         })
@@ -236,19 +237,19 @@ fn row(player: PlayerHandle, filling: FormState, n: usize, first: Field) -> impl
     let help = first.flag.help;
     let field = id.clone();
     Effect::new(move |_| {
-        let is_refused = filling.rejected.get() == Some(Some(n));
+        let is_refused = form_state.rejected.get() == Some(Some(n));
         let is_wrong = is_refused || error.with(Option::is_some);
         if let Some(field) = document().get_element_by_id(&field) {
             let _ = field.set_attribute("aria-invalid", if is_wrong { "true" } else { "false" });
         }
     });
-    let control = control(filling, n, first, id.clone(), &label);
+    let control = control(form_state, n, first, id.clone(), &label);
     view! {
         <div class="form__row">
             <label for=id>{label}</label>
             {control}
             <div id=about class="form__about">
-                {move || filling.refusal(player, Some(n))}
+                {move || form_state.server_error(player, Some(n))}
                 {move || error.get().map(|error| view! { <strong>{error}". "</strong> })}
                 {help}
             </div>
@@ -257,11 +258,11 @@ fn row(player: PlayerHandle, filling: FormState, n: usize, first: Field) -> impl
 }
 
 /// Returns the element for a field's value.
-fn control(filling: FormState, n: usize, field: Field, id: String, label: &str) -> AnyView {
+fn control(form_state: FormState, n: usize, field: Field, id: String, label: &str) -> AnyView {
     let about = format!("{id}-about");
     // It changes only with the value of this field.
     let value =
-        Memo::new(move |_| filling.read(n, |field| field.value.clone()).unwrap_or_default());
+        Memo::new(move |_| form_state.read(n, |field| field.value.clone()).unwrap_or_default());
     let text = move || value.get();
     let control = field.control();
     let typed = move |event: web_sys::Event| {
@@ -269,7 +270,7 @@ fn control(filling: FormState, n: usize, field: Field, id: String, label: &str) 
             Control::Switch => event_target_checked(&event).to_string(),
             _ => event_target_value(&event),
         };
-        filling.set(n, to);
+        form_state.set(n, to);
     };
     let kind = field.flag.kind;
     match control {
@@ -304,7 +305,7 @@ fn control(filling: FormState, n: usize, field: Field, id: String, label: &str) 
             let default = field.flag.default;
             let by = move |from: &str, steps: i32| {
                 let to = step(kind, if from.is_empty() { default } else { from }, steps);
-                to.map(|to| filling.set(n, to)).is_some()
+                to.map(|to| form_state.set(n, to)).is_some()
             };
             let list = format!("{id}-list");
             let option = |option| view! { <option value=option></option> };

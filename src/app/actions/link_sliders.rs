@@ -19,8 +19,8 @@ const HEIGHT: f64 = 152.0;
 #[component]
 pub(crate) fn LinkSliders() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let tuner = current(player);
-    let title = title(tuner);
+    let sliders = current(player);
+    let title = title(sliders);
     view! {
         {move || {
             title
@@ -30,8 +30,8 @@ pub(crate) fn LinkSliders() -> impl IntoView {
                     view! {
                         <section class="knobs tuner" data-testid="tuner" aria-label=name>
                             <h3 class="kick">{title}</h3>
-                            {LinkProperty::ALL.map(|property| slider(player, tuner, property, "link")).collect_view()}
-                            {reset(player, tuner)}
+                            {LinkProperty::ALL.map(|property| slider(player, sliders, property, "link")).collect_view()}
+                            {reset(player, sliders)}
                         </section>
                     }
                 })
@@ -43,11 +43,11 @@ pub(crate) fn LinkSliders() -> impl IntoView {
 #[component]
 pub(crate) fn StageLinkSliders() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let tuner = current(player);
-    let title = title(tuner);
-    let drawn = Memo::new(move |_| tuner.with(|t| t.as_ref().is_some_and(|t| t.place.is_some())));
+    let sliders = current(player);
+    let title = title(sliders);
+    let drawn = Memo::new(move |_| sliders.with(|t| t.as_ref().is_some_and(|t| t.place.is_some())));
     let corner =
-        Memo::new(move |_| tuner.with(|t| t.as_ref().and_then(|t| t.place)).unwrap_or_default());
+        Memo::new(move |_| sliders.with(|t| t.as_ref().and_then(|t| t.place)).unwrap_or_default());
     view! {
         {move || {
             title
@@ -71,13 +71,13 @@ pub(crate) fn StageLinkSliders() -> impl IntoView {
                             }
                         >
                             <div class="tuner tuner--stage" role="group" aria-label=name data-testid="stage-tuner">
-                                {slider(player, tuner, first, "stage")}
+                                {slider(player, sliders, first, "stage")}
                                 <details>
                                     <summary>
                                         <span class="tuner__title">{title}</span>
                                         <span class="tuner__more">"More"</span>
                                     </summary>
-                                    {rest.map(|property| slider(player, tuner, property, "stage")).collect_view()}
+                                    {rest.map(|property| slider(player, sliders, property, "stage")).collect_view()}
                                 </details>
                             </div>
                         </foreignObject>
@@ -94,20 +94,24 @@ fn current(player: PlayerHandle) -> Current {
 }
 
 /// Returns the title: the elements stay as long as it does not change.
-fn title(tuner: Current) -> Memo<Option<String>> {
-    Memo::new(move |_| tuner.with(|tuner| tuner.as_ref().map(|tuner| tuner.title.clone())))
+fn title(sliders: Current) -> Memo<Option<String>> {
+    Memo::new(move |_| {
+        sliders.with(|sliders| sliders.as_ref().map(|sliders| sliders.title.clone()))
+    })
 }
 
 /// Returns a slider: each step is one input.
 fn slider(
     player: PlayerHandle,
-    tuner: Current,
+    sliders: Current,
     property: LinkProperty,
-    where_: &'static str,
+    place: &'static str,
 ) -> impl IntoView {
-    let steps =
-        move || tuner.with(|tuner| tuner.as_ref().map(|t| t.steps(property))).unwrap_or_default();
-    let at = Memo::new(move |_| tuner.with(|tuner| tuner.as_ref().map_or(0, |t| t.at(property))));
+    let steps = move || {
+        sliders.with(|sliders| sliders.as_ref().map(|t| t.steps(property))).unwrap_or_default()
+    };
+    let at =
+        Memo::new(move |_| sliders.with(|sliders| sliders.as_ref().map_or(0, |t| t.at(property))));
     let last = Memo::new(move |_| steps().len().saturating_sub(1));
     // The step while the slider is held, before it is released.
     let held = RwSignal::new(None::<usize>);
@@ -116,18 +120,18 @@ fn slider(
         steps().get(step).map(|spec| property.text(spec)).unwrap_or_default()
     });
     let step_of = |event: &web_sys::Event| event_target_value(event).parse::<usize>().ok();
-    let turn = move |step: usize| {
-        let input = tuner.with_untracked(|tuner| tuner.as_ref()?.turn(property, step));
+    let set_step = move |step: usize| {
+        let input = sliders.with_untracked(|sliders| sliders.as_ref()?.turn(property, step));
         input.into_iter().for_each(|input| player.apply_input(input));
     };
     let drag = move |by: i32, ended: bool| {
         let step = at.get_untracked().saturating_add_signed(by as isize).min(last.get_untracked());
         held.set((!ended).then_some(step));
         if ended && by != 0 {
-            turn(step);
+            set_step(step);
         }
     };
-    let id = format!("{where_}-{}", property.label().to_ascii_lowercase());
+    let id = format!("{place}-{}", property.label().to_ascii_lowercase());
     let help = format!("{id}-help");
     view! {
         <div class="knob knob--slides" title=property.help()>
@@ -144,7 +148,7 @@ fn slider(
                 on:input=move |event| held.set(step_of(&event))
                 on:change=move |event| {
                     held.set(None);
-                    step_of(&event).into_iter().for_each(turn);
+                    step_of(&event).into_iter().for_each(set_step);
                 }
             />
             {drag_number(
@@ -157,8 +161,8 @@ fn slider(
 }
 
 /// Returns the button that restores the link's settings in the topology.
-fn reset(player: PlayerHandle, tuner: Current) -> impl IntoView {
-    let back = move || tuner.with(|tuner| tuner.as_ref().and_then(|tuner| tuner.reset()));
+fn reset(player: PlayerHandle, sliders: Current) -> impl IntoView {
+    let back = move || sliders.with(|sliders| sliders.as_ref().and_then(|sliders| sliders.reset()));
     let none = Memo::new(move |_| back().is_none());
     view! {
         <button

@@ -7,6 +7,7 @@ use codee::string::FromToStringCodec;
 use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
 
+/// The value is a plain word, which `src/boot.js` reads too.
 const KEY: &str = "windtunnel.theme";
 
 /// A choice of theme.

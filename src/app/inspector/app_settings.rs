@@ -20,10 +20,10 @@ pub(crate) fn AppSettings() -> impl IntoView {
         let model = player.model.read();
         model.inspection.as_ref().and_then(|inspection| inspection.knobs.clone())
     });
-    let shape = Memo::new(move |_| panel.with(|panel| panel.as_ref().map(shape)));
+    let layout_key = Memo::new(move |_| panel.with(|panel| panel.as_ref().map(layout_key)));
     view! {
         {move || {
-            shape
+            layout_key
                 .get()
                 .map(|(client, kind, names)| {
                     let rows = names
@@ -51,7 +51,7 @@ pub(crate) fn AppSettings() -> impl IntoView {
 
 /// Returns the parts that must not change for the elements to stay: the application, and the names of its
 /// settings.
-fn shape(panel: &KnobPanel) -> (String, &'static str, Vec<&'static str>) {
+fn layout_key(panel: &KnobPanel) -> (String, &'static str, Vec<&'static str>) {
     (panel.client.clone(), panel.kind, panel.knobs.iter().map(|row| row.knob.name).collect())
 }
 
@@ -62,7 +62,7 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
     let knob = first.knob;
     let id = format!("knob-{}", knob.name);
     let value = move || row.get().map(|row| row.value).unwrap_or_default();
-    let turn = move |to: String| turn(player, &client, row, &to);
+    let set_value = move |to: String| set_value(player, &client, row, &to);
     let help = format!("{id}-help");
     let control = match knob.kind {
         KnobKind::Switch => {
@@ -76,7 +76,7 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
                     prop:checked=on
                     on:change=move |event| {
                         let to = if event_target_checked(&event) { "on" } else { "off" };
-                        turn(to.to_owned());
+                        set_value(to.to_owned());
                     }
                 />
             }.into_any()
@@ -87,7 +87,7 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
                 aria-describedby=help.clone()
                 prop:value=value
                 on:change=move |event| {
-                    turn(event_target_value(&event));
+                    set_value(event_target_value(&event));
                 }
             >
                 {words
@@ -96,15 +96,15 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
                     .collect_view()}
             </select>
         }.into_any(),
-        KnobKind::Text | KnobKind::List => field(id.clone(), None, help.clone(), value, turn).into_any(),
+        KnobKind::Text | KnobKind::List => field(id.clone(), None, help.clone(), value, set_value).into_any(),
         KnobKind::Duration(steps) | KnobKind::Chance(steps) | KnobKind::Number(steps) => {
             let at = move || row.get().map(|row| row.step().to_string()).unwrap_or_default();
             let slide = {
-                let turn = turn.clone();
+                let set_value = set_value.clone();
                 move |event: web_sys::Event| {
                     let step = event_target_value(&event).parse::<usize>().ok();
                     if let Some(to) = step.and_then(|step| steps.get(step)) {
-                        turn((*to).to_owned());
+                        set_value((*to).to_owned());
                     }
                 }
             };
@@ -112,7 +112,7 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
             let held = RwSignal::new(None::<String>);
             let shown = move || held.get().unwrap_or_else(value);
             let drag = {
-                let turn = turn.clone();
+                let set_value = set_value.clone();
                 move |by: i32, ended: bool| {
                     let at = row.with_untracked(|row| row.as_ref().map_or(0, KnobRow::step));
                     let at =
@@ -120,7 +120,7 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
                     let to = steps.get(at).map(|step| (*step).to_owned());
                     held.set(to.clone().filter(|_| !ended));
                     if let Some(to) = to.filter(|_| ended && by != 0) {
-                        turn(to);
+                        set_value(to);
                     }
                 }
             };
@@ -137,7 +137,7 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
                     on:change=slide
                 />
                 {drag_number(
-                    field(format!("{id}-value"), Some(format!("{}, exact value", knob.label)), String::new(), shown, turn),
+                    field(format!("{id}-value"), Some(format!("{}, exact value", knob.label)), String::new(), shown, set_value),
                     drag,
                 )}
             }.into_any()
@@ -158,7 +158,7 @@ fn field(
     label: Option<String>,
     help: String,
     value: impl Fn() -> String + Send + Sync + 'static,
-    turn: impl Fn(String) -> Option<String> + Send + Sync + 'static,
+    set_value: impl Fn(String) -> Option<String> + Send + Sync + 'static,
 ) -> impl IntoView {
     view! {
         <input
@@ -172,7 +172,7 @@ fn field(
             prop:value=value
             on:change=move |event| {
                 // A refused value does not stay in the field.
-                if let Some(old) = turn(event_target_value(&event)) {
+                if let Some(old) = set_value(event_target_value(&event)) {
                     let target: web_sys::HtmlInputElement = event_target(&event);
                     target.set_value(&old);
                 }
@@ -182,7 +182,7 @@ fn field(
 }
 
 /// Changes a setting. If the value is refused, the old one is returned, and the page shows the reason.
-fn turn(
+fn set_value(
     player: PlayerHandle,
     client: &str,
     row: Memo<Option<KnobRow>>,

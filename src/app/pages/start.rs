@@ -104,11 +104,11 @@ fn Hero() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let stage = NodeRef::<Div>::new();
     crate::app::state::viewport::watch(player, stage, NodeRef::new());
-    let transport = Memo::new(move |_| {
+    let playback = Memo::new(move |_| {
         let model = player.model.read();
-        let transport = &model.playback;
-        let nothing_to_come = transport.hop == 0 || transport.at_rest;
-        (transport.playing, transport.at_head && nothing_to_come, transport.hop)
+        let playback = &model.playback;
+        let nothing_to_come = playback.hop == 0 || playback.at_rest;
+        (playback.playing, playback.at_head && nothing_to_come, playback.hop)
     });
     let publisher = move || {
         player
@@ -120,13 +120,13 @@ fn Hero() -> impl IntoView {
             .find(|app| app.button.is_some())
             .map(|app| app.process)
     };
-    let word = move || match transport.get() {
+    let word = move || match playback.get() {
         (true, ..) => "Pause",
         (_, true, _) => "Publish an order, and watch it",
         _ => "Play",
     };
     let press = move |_| {
-        let (playing, over, _) = transport.get_untracked();
+        let (playing, over, _) = playback.get_untracked();
         match publisher() {
             Some(process) if over && !playing => player.dispatch(PlayerCommand::Press(process)),
             _ => player.dispatch(PlayerCommand::Toggle),
@@ -141,11 +141,11 @@ fn Hero() -> impl IntoView {
             <div class="hero__play">
                 <button type="button" class="tb play" aria-label=word title=word data-testid="hero-play" on:click=press>
                     {move || {
-                        if transport.get().0 { Icon::Pause.view() } else { Icon::Play.view() }
+                        if playback.get().0 { Icon::Pause.view() } else { Icon::Play.view() }
                     }}
                 </button>
                 <Caption/>
-                <span class="hero__hops">{move || format!("hop {}", transport.get().2)}</span>
+                <span class="hero__hops">{move || format!("hop {}", playback.get().2)}</span>
             </div>
         </div>
     }

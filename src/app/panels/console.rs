@@ -33,10 +33,11 @@ pub(crate) fn Console(
                 let lines: Vec<(LineKind, String)> =
                     output.lines.into_iter().map(|line| (line.kind, line.text)).collect();
                 // A downloaded object can be saved.
-                let got = (!running).then(|| player.download_of_line(entry.position)).flatten();
-                let got = got.map(|(name, _)| (entry.position, name));
+                let download =
+                    (!running).then(|| player.download_of_line(entry.position)).flatten();
+                let download = download.map(|(name, _)| (entry.position, name));
                 let (client, typed) = entry.prompt();
-                (client.to_owned(), typed.to_owned(), lines, running, got)
+                (client.to_owned(), typed.to_owned(), lines, running, download)
             })
             .collect::<Vec<_>>()
     });
@@ -133,7 +134,7 @@ pub(crate) fn Console(
                     printed
                         .get()
                         .into_iter()
-                        .map(|(client, typed, lines, running, got)| {
+                        .map(|(client, typed, lines, running, download)| {
                             view! {
                                 <div class="console__entry">
                                     <div class="console__typed">
@@ -156,7 +157,7 @@ pub(crate) fn Console(
                                             view! { <div class=class class:marked=marked>{text}</div> }
                                         })
                                         .collect_view()}
-                                    {got.map(|(position, name)| save_button(player, position, &name))}
+                                    {download.map(|(position, name)| save_button(player, position, &name))}
                                     {running.then(|| view! { <div class="console__line hint">"…"</div> })}
                                 </div>
                             }

@@ -1,4 +1,4 @@
-//! The space-time diagram, locked to the same moment as the stage.
+//! The sequence diagram, locked to the same moment as the stage.
 
 use std::sync::Arc;
 

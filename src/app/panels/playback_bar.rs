@@ -1,4 +1,4 @@
-//! The transport: the position in history, and the buttons to move in it.
+//! The playback bar: the position in history, and the buttons to move in it.
 
 use leptos::prelude::*;
 
@@ -55,14 +55,14 @@ const PACES: [(&str, &str, Pace); 9] = [
     ("clock-1", "clock 1×", Pace::Clock { factor: 1.0 }),
 ];
 
-/// The transport.
+/// The playback bar.
 #[component]
 pub(crate) fn PlaybackBar() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let transport = Memo::new(move |_| player.model.read().playback.clone());
-    let can_back = move || transport.with(|t| t.can_back);
-    let at_head = move || transport.with(|t| t.at_head);
-    let playing = move || transport.with(|t| t.playing);
+    let playback = Memo::new(move |_| player.model.read().playback.clone());
+    let can_back = move || playback.with(|t| t.can_back);
+    let at_head = move || playback.with(|t| t.at_head);
+    let playing = move || playback.with(|t| t.playing);
     let always = || true;
     view! {
         <div class="transport" role="group" aria-label="Transport">
@@ -91,17 +91,17 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                 {button(player, "tb", Icon::Last, "To the end", move || !at_head(), PlayerCommand::Last)}
             </div>
             <div class="clock" data-testid="clock">
-                <span>{move || transport.with(|t| t.clock.clone())}</span>
-                <small>{move || transport.with(|t| t.clock_rest.clone())}</small>
+                <span>{move || playback.with(|t| t.clock.clone())}</span>
+                <small>{move || playback.with(|t| t.clock_rest.clone())}</small>
                 {move || {
-                    transport.with(|t| t.skipped.clone()).map(|skipped| view! { <em class="skipped">{Icon::Skip.view()}{skipped}</em> })
+                    playback.with(|t| t.skipped.clone()).map(|skipped| view! { <em class="skipped">{Icon::Skip.view()}{skipped}</em> })
                 }}
             </div>
             <div class="scrub">
                 <Marks/>
                 <svg class="scrub__picture" viewBox="0 0 120 20" preserveAspectRatio="none" aria-hidden="true">
                     {move || {
-                        transport
+                        playback
                             .with(|t| {
                                 t.buckets
                                     .iter()
@@ -136,10 +136,10 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                     min="0"
                     max=px(STEPS).to_string()
                     step="1"
-                    prop:value=move || transport.with(|t| (t.fraction * STEPS).round())
-                    style:--at=move || transport.with(|t| format!("{}%", rounded(t.fraction * 100.0, 2)))
+                    prop:value=move || playback.with(|t| (t.fraction * STEPS).round())
+                    style:--at=move || playback.with(|t| format!("{}%", rounded(t.fraction * 100.0, 2)))
                     aria-valuetext=move || {
-                        transport
+                        playback
                             .with(|t| {
                                 format!("hop {} of {}, {}{}", t.hop, t.hops, t.clock, t.clock_rest)
                             })
@@ -164,7 +164,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                     {PACES
                         .iter()
                         .map(|(id, name, pace)| {
-                            let selected = move || transport.with(|t| t.pace == *pace);
+                            let selected = move || playback.with(|t| t.pace == *pace);
                             view! { <option value=*id prop:selected=selected>{*name}</option> }
                         })
                         .collect_view()}
@@ -176,7 +176,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                 class="tb undo"
                 aria-label="Undo the last thing done"
                 title="Undo the last thing done"
-                aria-disabled=move || (!transport.with(|t| t.can_undo)).to_string()
+                aria-disabled=move || (!playback.with(|t| t.can_undo)).to_string()
                 on:click=move |_| player.dispatch(PlayerCommand::Undo)
             >
                 {Icon::Restart.view()}

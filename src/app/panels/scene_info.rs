@@ -78,7 +78,7 @@ fn create(player: PlayerHandle) -> impl IntoView {
     view! {
         <section class="sec" aria-labelledby="create-title">
             <h2 class="kick" id="create-title">"Create"</h2>
-            <div class="offers">{offered.map(|(label, offer)| button(player, label, offer, &place)).collect_view()}</div>
+            <div class="offers">{offered.map(|(label, action)| button(player, label, action, &place)).collect_view()}</div>
         </section>
     }
 }
@@ -129,11 +129,11 @@ fn PublishButton() -> impl IntoView {
 }
 
 /// A button: icon, text, true if it injects a fault, and its input if it is possible now.
-type Quick = (Icon, String, bool, Option<Input>);
+type QuickFault = (Icon, String, bool, Option<Input>);
 
 /// Returns the most useful faults as buttons; all others are in the inspector of the thing they affect. A
 /// button keeps its place whatever happens; those that come and go are at the end.
-fn quick_faults(stage: &Stage, broken: bool) -> Vec<Quick> {
+fn quick_faults(stage: &Stage, broken: bool) -> Vec<QuickFault> {
     let leader = stage.servers.iter().find(|s| s.crowned && s.state == UpState::Up);
     let several = stage.clusters.len() > 1;
     let name = match leader {
@@ -143,7 +143,7 @@ fn quick_faults(stage: &Stage, broken: bool) -> Vec<Quick> {
     let process = leader.map(|leader| leader.full_name.to_string());
     let crash = process.clone().map(|process| CRASH.at(process));
     let pause = process.map(|process| PAUSE.at(process));
-    let mut quick: Vec<Quick> = vec![
+    let mut quick: Vec<QuickFault> = vec![
         (Icon::Fault(&CRASH), "Kill leader".to_owned(), true, crash),
         (Icon::Pause, format!("Pause {name}").trim_end().to_owned(), true, pause),
     ];

@@ -9,7 +9,7 @@ use crate::app::actions::faults::FaultList;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 use crate::app::widgets::popover::Popover;
-use crate::view::shapes::{shape_path, sign_path};
+use crate::view::shapes::{sign_path, symbol_path};
 
 /// The button that opens the legend and the traffic filter.
 #[component]
@@ -161,7 +161,7 @@ pub(crate) fn sandbox_link(player: PlayerHandle) -> impl IntoView {
 /// Returns a small picture of a class's shape.
 fn sample(class: Class) -> impl IntoView {
     let tone = class.token().var();
-    let (d, fill) = shape_path(class.shape(), 4.5);
+    let (d, fill) = symbol_path(class.shape(), 4.5);
     let fill = if fill { tone.clone() } else { "none".to_owned() };
     view! {
         <svg class="sample" viewBox="-7 -7 14 14" width="12" height="12" aria-hidden="true">

@@ -77,7 +77,7 @@ pub(crate) fn Stage(
             let create = player.menu_actions(&place).into_iter().next();
             return create
                 .into_iter()
-                .for_each(|(_, offer)| overlays.start_action(player, offer, &place));
+                .for_each(|(_, action)| overlays.start_action(player, action, &place));
         }
         // Only a cluster's name selects it: a click on its background selects nothing.
         let found = hit(&event).filter(|(entity, element)| {

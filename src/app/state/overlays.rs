@@ -45,9 +45,9 @@ impl Overlays {
     }
 
     /// Does what a thing offers: at once, or once its form is filled in.
-    pub(crate) fn start_action(self, player: PlayerHandle, offer: MenuAction, entity: &Entity) {
+    pub(crate) fn start_action(self, player: PlayerHandle, action: MenuAction, entity: &Entity) {
         self.close_menu();
-        match player.form(offer, entity) {
+        match player.form(action, entity) {
             Some(form) if form.asks() => self.form.set(Some(form)),
             Some(form) => player.run_line(&form.line()),
             None => {}

@@ -1,4 +1,4 @@
-//! The size of the drawing area.
+//! Measures the stage and the diagram, and tells the player how large to lay them out.
 
 use leptos::html::Div;
 use leptos::prelude::*;

@@ -1,4 +1,4 @@
-//! Small components that know nothing of NATS: dialogs, popovers, icons, SVG drawings.
+//! Small, general components: dialogs, popovers, icons, SVG drawings.
 
 pub(crate) mod dialog;
 pub(crate) mod drag_number;

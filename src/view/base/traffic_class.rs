@@ -41,7 +41,7 @@ pub enum Class {
 
 /// The shape of a packet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Shape {
+pub enum Symbol {
     /// A filled disc.
     Disc,
     /// A small filled diamond.
@@ -117,15 +117,15 @@ impl Class {
     }
 
     /// Returns the shape of its packets.
-    pub const fn shape(self) -> Shape {
+    pub const fn shape(self) -> Symbol {
         match self {
-            Self::Publish | Self::Deliver | Self::Mirror | Self::Replicate => Shape::Disc,
-            Self::Ack | Self::ReplicateAck => Shape::Diamond,
-            Self::Control => Shape::Triangle,
-            Self::ControlReply => Shape::HollowTriangle,
-            Self::Rejection => Shape::Cross,
-            Self::Vote => Shape::Ring,
-            Self::Heartbeat | Self::Protocol => Shape::Dot,
+            Self::Publish | Self::Deliver | Self::Mirror | Self::Replicate => Symbol::Disc,
+            Self::Ack | Self::ReplicateAck => Symbol::Diamond,
+            Self::Control => Symbol::Triangle,
+            Self::ControlReply => Symbol::HollowTriangle,
+            Self::Rejection => Symbol::Cross,
+            Self::Vote => Symbol::Ring,
+            Self::Heartbeat | Self::Protocol => Symbol::Dot,
         }
     }
 
@@ -345,7 +345,7 @@ mod tests {
         for a in Class::ALL {
             for b in Class::ALL {
                 if a != b && a.shape() == b.shape() {
-                    assert!(a.token() != b.token() || a.shape() == Shape::Dot, "{a:?} {b:?}");
+                    assert!(a.token() != b.token() || a.shape() == Symbol::Dot, "{a:?} {b:?}");
                 }
                 assert!(a == b || a.label() != b.label());
             }

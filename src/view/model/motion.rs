@@ -2,7 +2,7 @@
 
 use crate::kernel::{EventId, ProcId};
 use crate::view::base::palette::Token;
-use crate::view::base::traffic_class::{Class, Shape};
+use crate::view::base::traffic_class::{Class, Symbol};
 
 use super::card::Countdown;
 use super::consumer::AckTimer;
@@ -29,7 +29,7 @@ pub struct Packet {
     /// Its class of traffic.
     pub class: Class,
     /// Its appearance.
-    pub shape: Shape,
+    pub shape: Symbol,
     /// Its position.
     pub at: Point,
     /// Its direction, of length 1.

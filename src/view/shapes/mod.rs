@@ -23,4 +23,4 @@ pub use icon::Icon;
 pub use motion::motion;
 pub use shape::{Shape, view_box};
 pub use stage::{background, topology};
-pub use symbols::{shape_path, sign_path};
+pub use symbols::{sign_path, symbol_path};

@@ -2,10 +2,10 @@
 
 use crate::view::base::format::{px, rounded};
 use crate::view::model::{AckTimer, Countdown, Motion, Packet, Point, Pulse, Rect};
-use crate::view::{Entity, Shape as Form};
+use crate::view::{Entity, Symbol};
 
 use super::shape::{Shape, classes};
-use super::symbols::shape_path;
+use super::symbols::symbol_path;
 
 /// Draws the moving layer.
 pub fn motion(motion: &Motion) -> Vec<Shape> {
@@ -61,7 +61,7 @@ fn packet(packet: &Packet) -> Shape {
     let tone = packet.class.token().var();
     let (x, y) = (packet.at.x, packet.at.y);
     let size = if packet.highlighted { 7.5 } else { 6.0 };
-    let (d, filled) = shape_path(packet.shape, size);
+    let (d, filled) = symbol_path(packet.shape, size);
     let fill = if filled { tone.clone() } else { "none".to_owned() };
     let tail = tail(packet, size * 0.72)
         .map(|d| Shape::path("packet__tail", d).attr("fill", tone.clone()));
@@ -71,7 +71,7 @@ fn packet(packet: &Packet) -> Shape {
     });
     // Only shapes with a direction are turned.
     let ahead = match packet.shape {
-        Form::Triangle | Form::HollowTriangle => packet.heading,
+        Symbol::Triangle | Symbol::HollowTriangle => packet.heading,
         _ => Point::new(1.0, 0.0),
     };
     let turn = format!(

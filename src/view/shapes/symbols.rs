@@ -1,36 +1,36 @@
 //! The outlines of small signs: of the classes of traffic, and of the signs that the legend explains.
 
-use crate::view::Shape as Form;
+use crate::view::Symbol;
 use crate::view::base::format::px;
 use crate::view::model::Sign;
 
-/// Returns the outline of a shape around the origin, and whether it is filled.
-pub fn shape_path(shape: Form, r: f64) -> (String, bool) {
+/// Returns the outline of a symbol around the origin, and whether it is filled.
+pub fn symbol_path(symbol: Symbol, r: f64) -> (String, bool) {
     // A part of the radius.
     let p = |part: f64| px(part * r);
     let round = |part: f64| {
         let (r, across) = (p(part), p(2.0 * part));
         format!("M-{r} 0a{r} {r} 0 1 0 {across} 0a{r} {r} 0 1 0 -{across} 0z")
     };
-    match shape {
-        Form::Disc => (round(1.0), true),
-        Form::Ring => (round(1.0), false),
-        Form::Dot => (round(0.55), true),
-        Form::Diamond => {
+    match symbol {
+        Symbol::Disc => (round(1.0), true),
+        Symbol::Ring => (round(1.0), false),
+        Symbol::Dot => (round(0.55), true),
+        Symbol::Diamond => {
             let out = p(1.15);
             (format!("M0-{out}L{out} 0L0 {out}L-{out} 0z"), true)
         }
-        Form::Cross => {
+        Symbol::Cross => {
             let r = px(r);
             (format!("M-{r}-{r}L{r} {r}M{r}-{r}L-{r} {r}"), false)
         }
-        Form::Square => {
+        Symbol::Square => {
             let (half, whole) = (p(0.9), p(1.8));
             (format!("M-{half}-{half}h{whole}v{whole}h-{whole}z"), true)
         }
-        Form::Triangle | Form::HollowTriangle => {
+        Symbol::Triangle | Symbol::HollowTriangle => {
             let (tip, back, r) = (p(1.2), p(0.9), px(r));
-            (format!("M{tip} 0L-{back}-{r}L-{back} {r}z"), shape == Form::Triangle)
+            (format!("M{tip} 0L-{back}-{r}L-{back} {r}z"), symbol == Symbol::Triangle)
         }
     }
 }

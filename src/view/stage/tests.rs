@@ -183,7 +183,7 @@ fn a_selected_stream_is_drawn_whatever_room_there_is() {
 
 #[test]
 fn a_message_that_is_rejected_is_red_and_a_cross() {
-    use crate::view::{Class, Shape, Token};
+    use crate::view::{Class, Symbol, Token};
     let mut player = player(config_bucket());
     let message = Draft {
         subject: "$KV.config.db.host".to_owned(),
@@ -206,7 +206,7 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
         });
     }
     let rejection = rejection.unwrap();
-    assert_eq!((rejection.class, rejection.shape), (Class::Rejection, Shape::Cross));
+    assert_eq!((rejection.class, rejection.shape), (Class::Rejection, Symbol::Cross));
     assert_eq!(rejection.tag.unwrap().label.tone, Token::Fault);
 }
 

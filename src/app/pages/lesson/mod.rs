@@ -1,7 +1,7 @@
 //! A lesson's page: a column of text, a large stage, one caption and the moments that matter. Everything else
 //! appears when a step needs it or the learner asks for it, and disappears again.
 //!
-//! Reading order: `head`, `text` (with `parts`, `words` and `code`), `way`, `story`, `panels`.
+//! Reading order: `header`, `text` (with `parts`, `inline` and `code`), `navigation`, `story`, `panels`.
 
 mod code;
 mod header;
@@ -45,7 +45,7 @@ struct LessonPanels {
     diagram: RwSignal<bool>,
     /// The protocol lines.
     wire: RwSignal<bool>,
-    /// The exact captions, the full transport and all panels.
+    /// The exact captions, the full playback bar and all panels.
     details: RwSignal<bool>,
 }
 

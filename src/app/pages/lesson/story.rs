@@ -58,7 +58,7 @@ pub(super) fn Moments() -> impl IntoView {
     let toggle = move |_| opened.details.update(|details| *details = !*details);
     let playing = Memo::new(move |_| {
         !opened.details.get()
-            && player.model.read().highlights.as_ref().is_some_and(|film| film.playing)
+            && player.model.read().highlights.as_ref().is_some_and(|highlights| highlights.playing)
     });
     let skip = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::Skip));
     view! {
@@ -89,16 +89,18 @@ pub(super) fn Moments() -> impl IntoView {
 #[component]
 fn Highlights() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let film = Memo::new(move |_| player.model.read().highlights.clone().unwrap_or_default());
+    let highlights = Memo::new(move |_| player.model.read().highlights.clone().unwrap_or_default());
     // The progress changes with every picture, the rest hardly ever.
     let moments = Memo::new(move |_| {
-        film.with(|HighlightsView { moments, playing, .. }| (moments.clone(), *playing))
+        highlights.with(|HighlightsView { moments, playing, .. }| (moments.clone(), *playing))
     });
     let playing = Memo::new(move |_| player.model.read().playback.playing);
     let can_back = Memo::new(move |_| player.model.read().playback.can_back);
     let at_head = Memo::new(move |_| player.model.read().playback.at_head);
     // If everything was shown, it can be replayed.
-    let over = Memo::new(move |_| film.with(|film| film.over && !film.moments.is_empty()));
+    let over = Memo::new(move |_| {
+        highlights.with(|highlights| highlights.over && !highlights.moments.is_empty())
+    });
     let name = move || match (playing.get(), over.get()) {
         (true, _) => "Pause",
         (_, true) => "Show again",
