@@ -100,7 +100,7 @@ mod seeking {
             match inputs.next_if(|logged| logged.position == world.position()) {
                 Some(logged) => {
                     world.idle_until(logged.at);
-                    world.apply(&logged.input);
+                    world.apply_input(&logged.input);
                 }
                 None => assert!(world.step()),
             }

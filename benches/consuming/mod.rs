@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use windtunnel::jetstream::consumer::{Admitted, Consumer, Cx, Output, Surroundings, admit};
+use windtunnel::jetstream::consumer::{
+    Admission, AdmissionContext, Consumer, ConsumerContext, Output, admit,
+};
 use windtunnel::jetstream::store::{MessageStore, StoredMessage, Ttl};
 use windtunnel::kernel::{Rng, Time};
 use windtunnel::nats::Subject;
@@ -25,7 +27,7 @@ pub(crate) fn consuming(messages: u64) -> Consuming {
     let stream = StreamConfig { num_replicas: 1, ..StreamConfig::new("S", ["s.>"]) };
     let body = br#"{"stream_name":"S","config":{"durable_name":"C","ack_policy":"explicit"}}"#;
     let request = ConsumerCreateRequest::decode(body).expect("a request");
-    let around = Surroundings {
+    let around = AdmissionContext {
         stream: &stream,
         existing: None,
         others: &[],
@@ -33,7 +35,7 @@ pub(crate) fn consuming(messages: u64) -> Consuming {
         max_consumers: -1,
     };
     let admitted = admit(request, around).expect("a consumer that can be");
-    let (Admitted::Create(config) | Admitted::Update(config)) = admitted;
+    let (Admission::Create(config) | Admission::Update(config)) = admitted;
     let consumer = Consumer::new("S".into(), "C".into(), Arc::new(config), Time::ZERO);
     let mut store = MessageStore::new(Storage::File, 0);
     let subject: Subject = "s.a".into();
@@ -55,11 +57,15 @@ pub(crate) fn consuming(messages: u64) -> Consuming {
 }
 
 impl Consuming {
-    fn with(&mut self, now: Time, act: impl FnOnce(&mut Consumer, &mut Cx<'_>)) -> Vec<Output> {
+    fn with(
+        &mut self,
+        now: Time,
+        act: impl FnOnce(&mut Consumer, &mut ConsumerContext<'_>),
+    ) -> Vec<Output> {
         let mut out = Vec::new();
         let (store, stream, rng) = (&self.store, &self.stream, &mut self.rng);
         let interest = &|_: &str| true;
-        let cx = &mut Cx {
+        let cx = &mut ConsumerContext {
             now,
             store,
             stream,

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::core::{Core, Exit};
-use super::net::Parcel;
+use super::net::Packet;
 use super::{
-    ConnId, EventId, EventKind, Loss, Port, ProcId, ProcState, ProcessTypes, Rng, Span, Stimulus,
-    Time, TimerId, Trap,
+    ConnId, EventId, EventKind, Loss, OneShotFault, Port, ProcId, ProcState, ProcessTypes, Rng,
+    Span, Stimulus, Time, TimerId,
 };
 
 /// A simulated process: a plain struct that reacts to events. Everything it wants done goes through its
@@ -165,8 +165,8 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
     /// Sends a frame. Returns the event of sending, or none if this process has no such open connection any
     /// more (such a frame would be lost on a real socket, too).
     pub fn send(&mut self, conn: ConnId, frame: P::Frame) -> Option<EventId> {
-        if !self.core.traps.is_empty() && self.is_open(conn) {
-            return self.send_past_traps(conn, frame);
+        if !self.core.one_shots.is_empty() && self.is_open(conn) {
+            return self.send_with_faults(conn, frame);
         }
         self.send_once(conn, frame)
     }
@@ -175,16 +175,18 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
         self.core.net.conns.get(&conn).is_some_and(|open| open.open[open.side(self.me)])
     }
 
-    /// Sends a frame while traps are set: twice, if one of them says so. Another one ends the process.
-    fn send_past_traps(&mut self, conn: ConnId, frame: P::Frame) -> Option<EventId> {
-        if let Some(cause) = self.core.is_trapped([self.me, self.me], Trap::Crash, &frame) {
+    /// Sends a frame while one-shot faults are set: twice, if one of them says so. Another one ends the process.
+    fn send_with_faults(&mut self, conn: ConnId, frame: P::Frame) -> Option<EventId> {
+        if let Some(cause) =
+            self.core.take_one_shot([self.me, self.me], OneShotFault::Crash, &frame)
+        {
             self.core.exits.push(Exit { process: self.me, cause, again: None });
         }
-        let trap = self.core.is_trapped([self.me, self.me], Trap::Twice, &frame);
-        let again = trap.map(|trap| (trap, frame.clone()));
+        let one_shot = self.core.take_one_shot([self.me, self.me], OneShotFault::Twice, &frame);
+        let again = one_shot.map(|one_shot| (one_shot, frame.clone()));
         let first = self.send_once(conn, frame);
-        if let Some((trap, frame)) = again {
-            let before = self.because(trap);
+        if let Some((one_shot, frame)) = again {
+            let before = self.because(one_shot);
             self.send_once(conn, frame);
             self.because(before);
         }
@@ -211,7 +213,7 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
                 core.record(me, Some(sent), EventKind::Retransmitted { sent, times });
             }
             event = Some(sent);
-            Parcel::Frame { sent, frame }
+            Packet::Frame { sent, frame }
         });
         event
     }
@@ -227,9 +229,9 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
         // Links exist from their first use on, so that people can see them.
         self.core.net.link_mut(me, to);
         if self.core.net.is_cut(me, to) {
-            self.core.deliver_later(id, to, Parcel::Refused);
+            self.core.deliver_later(id, to, Packet::Refused);
         } else {
-            self.core.deliver_later(id, me, Parcel::Open);
+            self.core.deliver_later(id, me, Packet::Open);
         }
         id
     }

@@ -1,11 +1,11 @@
 //! Everything between the processes: the clock, the event queue, the network and the trace; and how a
 //! parcel is sent from one process to another.
 
-use super::net::{Net, Parcel};
+use super::net::{Net, Packet};
 use super::queue::Queue;
 use super::{
-    ConnId, DropReason, EventId, EventKind, LinkSpec, ProcId, ProcessTypes, Rng, Span, Time,
-    TimerId, Trace, Trap,
+    ConnId, DropReason, EventId, EventKind, LinkSpec, OneShotFault, ProcId, ProcessTypes, Rng,
+    Span, Time, TimerId, Trace,
 };
 
 /// The least number of timers set between two searches of the queue for cancelled ones.
@@ -13,9 +13,9 @@ const FEW_TIMERS: usize = 32;
 
 /// An entry of the event queue.
 #[derive(Debug, Clone)]
-pub(super) enum Due<P: ProcessTypes> {
+pub(super) enum QueueEntry<P: ProcessTypes> {
     /// A parcel arrives at the end of `conn` that is not `from`.
-    Parcel { conn: ConnId, from: ProcId, parcel: Parcel<P> },
+    Packet { conn: ConnId, from: ProcId, packet: Packet<P> },
     /// A timer of a process fires.
     Timer { process: ProcId, id: TimerId, cause: EventId, timer: P::Timer },
     /// A process that exited is started again by its supervisor.
@@ -38,7 +38,7 @@ pub(super) struct Exit {
 pub(super) struct Core<P: ProcessTypes> {
     pub(super) now: Time,
     pub(super) position: u64,
-    pub(super) queue: Queue<Due<P>>,
+    pub(super) queue: Queue<QueueEntry<P>>,
     pub(super) net: Net<P>,
     pub(super) trace: Trace<P>,
     pub(super) next_timer: u64,
@@ -46,8 +46,8 @@ pub(super) struct Core<P: ProcessTypes> {
     timers_until_clearing: usize,
     /// Processes that asked to exit while they handled an event.
     pub(super) exits: Vec<Exit>,
-    /// The traps that are set, each with the event that recorded it.
-    pub(super) traps: Vec<(ProcId, Trap, EventId)>,
+    /// The one-shot faults that are set, each with the event that recorded it.
+    pub(super) one_shots: Vec<(ProcId, OneShotFault, EventId)>,
 }
 
 impl<P: ProcessTypes> Core<P> {
@@ -62,16 +62,16 @@ impl<P: ProcessTypes> Core<P> {
             next_timer: 0,
             timers_until_clearing: FEW_TIMERS,
             exits: Vec::new(),
-            traps: Vec::new(),
+            one_shots: Vec::new(),
         }
     }
 
     /// Removes void entries from the queue now and then: a cancelled timer would otherwise stay until it is
     /// due, and be copied with every clone.
-    pub(super) fn clear_queue(&mut self, is_void: impl Fn(&Net<P>, &Due<P>) -> bool) {
+    pub(super) fn clear_queue(&mut self, is_stale: impl Fn(&Net<P>, &QueueEntry<P>) -> bool) {
         if self.timers_until_clearing == 0 {
             let net = &self.net;
-            let kept = self.queue.retain(|due| !is_void(net, due));
+            let kept = self.queue.retain(|due| !is_stale(net, due));
             self.timers_until_clearing = kept.max(FEW_TIMERS);
         }
     }
@@ -85,7 +85,7 @@ impl<P: ProcessTypes> Core<P> {
         self.trace.push(self.now, place, cause, kind)
     }
 
-    /// Sends a parcel, which `parcel` makes from its arrival time and the number of times it is lost
+    /// Sends a parcel, which `packet` makes from its arrival time and the number of times it is lost
     /// before. While the link is blocked, the parcel is held back. Returns false if there is no such
     /// connection.
     pub(super) fn post(
@@ -93,21 +93,21 @@ impl<P: ProcessTypes> Core<P> {
         id: ConnId,
         from: ProcId,
         len: u64,
-        parcel: impl FnOnce(&mut Self, Time, u32) -> Parcel<P>,
+        packet: impl FnOnce(&mut Self, Time, u32) -> Packet<P>,
     ) -> bool {
         let Some(conn) = self.net.conns.get(&id) else { return false };
         let (side, to) = (conn.side(from), conn.peer(from));
         // Behind the parcels held already, even if the link is not blocked any more.
         if self.net.is_blocked(from, to) {
-            let parcel = parcel(self, Time::MAX, 0);
+            let packet = packet(self, Time::MAX, 0);
             if let Some(conn) = self.net.conns.get_mut(&id) {
-                conn.held[side].push_back(parcel);
+                conn.held[side].push_back(packet);
             }
             return true;
         }
         let Some((at, lost)) = self.net.schedule(self.now, id, from, len) else { return false };
-        let parcel = parcel(self, at, lost);
-        self.queue.push(at, Due::Parcel { conn: id, from, parcel });
+        let packet = packet(self, at, lost);
+        self.queue.push(at, QueueEntry::Packet { conn: id, from, packet });
         true
     }
 
@@ -126,23 +126,24 @@ impl<P: ProcessTypes> Core<P> {
             }
             return;
         }
-        self.deliver_later(id, process, Parcel::Closed);
+        self.deliver_later(id, process, Packet::Closed);
     }
 
     /// Records every frame in flight on a connection as lost.
-    pub(super) fn lose_what_is_under_way(&mut self, id: ConnId, cause: EventId, why: DropReason) {
-        let mut parcels: Vec<Parcel<P>> = Vec::new();
-        let due = self.queue.extract(|due| matches!(due, Due::Parcel { conn, .. } if *conn == id));
+    pub(super) fn drop_in_flight(&mut self, id: ConnId, cause: EventId, why: DropReason) {
+        let mut parcels: Vec<Packet<P>> = Vec::new();
+        let due =
+            self.queue.extract(|due| matches!(due, QueueEntry::Packet { conn, .. } if *conn == id));
         for due in due {
-            if let Due::Parcel { parcel, .. } = due {
-                parcels.push(parcel);
+            if let QueueEntry::Packet { packet, .. } = due {
+                parcels.push(packet);
             }
         }
         if let Some(conn) = self.net.conns.get_mut(&id) {
             parcels.extend(conn.held.iter_mut().flat_map(std::mem::take));
         }
-        for parcel in parcels {
-            let Parcel::Frame { sent, .. } = parcel else { continue };
+        for packet in parcels {
+            let Packet::Frame { sent, .. } = packet else { continue };
             let to = match self.trace.get(sent).map(|event| &event.kind) {
                 Some(EventKind::Sent { to, .. }) => *to,
                 _ => continue,
@@ -151,27 +152,28 @@ impl<P: ProcessTypes> Core<P> {
         }
     }
 
-    /// Returns the event that set a trap of one of these two processes, if the trap applies to this frame.
-    /// Removes the trap, since it applies only once.
-    pub(super) fn is_trapped(
+    /// Returns the event that set a one-shot fault of one of these two processes, if the one-shot fault applies to this frame.
+    /// Removes the one-shot fault, since it applies only once.
+    pub(super) fn take_one_shot(
         &mut self,
         ends: [ProcId; 2],
-        trap: Trap,
+        one_shot: OneShotFault,
         frame: &P::Frame,
     ) -> Option<EventId> {
-        let fits = |set: &(ProcId, Trap, EventId)| set.1 == trap && ends.contains(&set.0);
-        let at = self.traps.iter().position(fits)?;
-        P::is_trapped_by(frame, trap).then(|| self.traps.remove(at).2)
+        let fits =
+            |set: &(ProcId, OneShotFault, EventId)| set.1 == one_shot && ends.contains(&set.0);
+        let at = self.one_shots.iter().position(fits)?;
+        P::is_hit_by(frame, one_shot).then(|| self.one_shots.remove(at).2)
     }
 
-    /// Removes the traps of a process.
-    pub(super) fn clear_traps(&mut self, process: ProcId) {
-        self.traps.retain(|set| set.0 != process);
+    /// Removes the one-shot faults of a process.
+    pub(super) fn clear_one_shots(&mut self, process: ProcId) {
+        self.one_shots.retain(|set| set.0 != process);
     }
 
     /// Sends a parcel without a frame.
-    pub(super) fn deliver_later(&mut self, id: ConnId, from: ProcId, parcel: Parcel<P>) {
-        self.post(id, from, 0, |_, _, _| parcel);
+    pub(super) fn deliver_later(&mut self, id: ConnId, from: ProcId, packet: Packet<P>) {
+        self.post(id, from, 0, |_, _, _| packet);
     }
 
     pub(super) fn next_timer(&mut self) -> TimerId {
@@ -189,7 +191,7 @@ impl<P: ProcessTypes> Core<P> {
     ) -> TimerId {
         let id = self.next_timer();
         self.timers_until_clearing = self.timers_until_clearing.saturating_sub(1);
-        self.queue.push(self.now + after, Due::Timer { process, id, cause, timer });
+        self.queue.push(self.now + after, QueueEntry::Timer { process, id, cause, timer });
         id
     }
 }

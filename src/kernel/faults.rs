@@ -5,10 +5,10 @@
 
 use std::sync::Arc;
 
-use super::core::Due;
+use super::core::QueueEntry;
 use super::{
-    CloseReason, ConnId, DropReason, EventId, EventKind, LinkSpec, Loss, ProcId, ProcState,
-    Process, Sim, Trap,
+    CloseReason, ConnId, DropReason, EventId, EventKind, LinkSpec, Loss, OneShotFault, ProcId,
+    ProcState, Process, Sim,
 };
 
 impl<P: Process> Sim<P> {
@@ -45,7 +45,7 @@ impl<P: Process> Sim<P> {
     }
 
     fn end_at(&mut self, process: ProcId, loss: Loss) {
-        self.core.clear_traps(process);
+        self.core.clear_one_shots(process);
         if let Some(slot) = self.slots.get_mut(process.0 as usize) {
             slot.state = ProcState::Down;
             slot.timers.clear();
@@ -78,7 +78,7 @@ impl<P: Process> Sim<P> {
         {
             slot.state = ProcState::Up;
             if !slot.backlog.is_empty() {
-                self.core.queue.push(self.core.now, Due::Backlog { process });
+                self.core.queue.push(self.core.now, QueueEntry::Backlog { process });
             }
         }
         self.core.record(process, None, EventKind::Resumed)
@@ -92,7 +92,7 @@ impl<P: Process> Sim<P> {
         let event = self.core.record(a, None, EventKind::LinkCut { peer: b });
         let conns = self.conns_where(|ends| ends == [a, b] || ends == [b, a]);
         for id in conns {
-            self.core.lose_what_is_under_way(id, event, DropReason::LinkCut);
+            self.core.drop_in_flight(id, event, DropReason::LinkCut);
             let Some(conn) = self.core.net.conns.remove(&id) else { continue };
             for side in 0..2 {
                 // A process that was still dialling is told as well: its dial has failed.
@@ -115,13 +115,13 @@ impl<P: Process> Sim<P> {
         let conns = self.conns_where(|ends| ends == [from, to] || ends == [to, from]);
         for id in conns {
             let due = self.core.queue.extract(|due| {
-                matches!(due, Due::Parcel { conn, from: sender, .. } if *conn == id && *sender == from)
+                matches!(due, QueueEntry::Packet { conn, from: sender, .. } if *conn == id && *sender == from)
             });
             let Some(conn) = self.core.net.conns.get_mut(&id) else { continue };
             let side = conn.side(from);
             for due in due {
-                if let Due::Parcel { parcel, .. } = due {
-                    conn.held[side].push_back(parcel);
+                if let QueueEntry::Packet { packet, .. } = due {
+                    conn.held[side].push_back(packet);
                 }
             }
         }
@@ -140,33 +140,33 @@ impl<P: Process> Sim<P> {
             for side in 0..2 {
                 let Some(conn) = self.core.net.conns.get_mut(&id) else { continue };
                 let from = conn.ends[side];
-                for parcel in std::mem::take(&mut conn.held[side]) {
-                    self.core.deliver_later(id, from, parcel);
+                for packet in std::mem::take(&mut conn.held[side]) {
+                    self.core.deliver_later(id, from, packet);
                 }
             }
         }
         event
     }
 
-    /// Sets a trap for the next matching frame that this process sends or receives.
-    pub fn set_trap(&mut self, process: ProcId, trap: Trap) -> EventId {
+    /// Sets a one-shot fault for the next matching frame that this process sends or receives.
+    pub fn set_one_shot(&mut self, process: ProcId, one_shot: OneShotFault) -> EventId {
         self.core.position += 1;
-        self.core.traps.retain(|set| (set.0, set.1) != (process, trap));
-        let event = self.core.record(process, None, EventKind::TrapSet { trap });
-        self.core.traps.push((process, trap, event));
+        self.core.one_shots.retain(|set| (set.0, set.1) != (process, one_shot));
+        let event = self.core.record(process, None, EventKind::OneShotSet { one_shot });
+        self.core.one_shots.push((process, one_shot, event));
         event
     }
 
-    /// Removes all traps of a process.
-    pub fn clear_traps(&mut self, process: ProcId) -> EventId {
+    /// Removes all one-shot faults of a process.
+    pub fn clear_one_shots(&mut self, process: ProcId) -> EventId {
         self.core.position += 1;
-        self.core.clear_traps(process);
-        self.core.record(process, None, EventKind::TrapsCleared)
+        self.core.clear_one_shots(process);
+        self.core.record(process, None, EventKind::OneShotsCleared)
     }
 
-    /// Returns the traps that are set.
-    pub fn traps(&self) -> impl Iterator<Item = (ProcId, Trap)> {
-        self.core.traps.iter().map(|(process, trap, _)| (*process, *trap))
+    /// Returns the one-shot faults that are set.
+    pub fn one_shots(&self) -> impl Iterator<Item = (ProcId, OneShotFault)> {
+        self.core.one_shots.iter().map(|(process, one_shot, _)| (*process, *one_shot))
     }
 
     /// Changes the properties of the link between two processes, for what is sent from now on.

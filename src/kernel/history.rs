@@ -25,7 +25,7 @@ pub trait Machine: Clone + Debug {
     /// Lets time pass up to `at`, but not beyond the next step.
     fn idle_until(&mut self, at: Time);
     /// Applies an input. It must advance the position by at least one.
-    fn apply(&mut self, input: &Self::Input);
+    fn apply_input(&mut self, input: &Self::Input);
 }
 
 /// An input, with its position in the history.
@@ -138,11 +138,11 @@ impl<M: Machine> History<M> {
         let position = self.cursor.position();
         if let Some(logged) = self.input_at(position).cloned() {
             self.cursor.idle_until(logged.at);
-            self.cursor.apply(&logged.input);
+            self.cursor.apply_input(&logged.input);
         } else if !self.cursor.step() {
             return false;
         }
-        self.keep();
+        self.save_keyframe();
         true
     }
 
@@ -200,10 +200,10 @@ impl<M: Machine> History<M> {
             self.fork();
         }
         let logged = LoggedInput { position: self.cursor.position(), at: self.cursor.now(), input };
-        self.cursor.apply(&logged.input);
+        self.cursor.apply_input(&logged.input);
         let branch = &mut self.branches[self.current.0];
         branch.inputs.push(logged);
-        self.keep();
+        self.save_keyframe();
         self.save_head();
         self.current
     }
@@ -285,7 +285,7 @@ impl<M: Machine> History<M> {
     }
 
     /// Keeps a keyframe if the last one is at least `interval` positions behind.
-    fn keep(&mut self) {
+    fn save_keyframe(&mut self) {
         let (position, interval) = (self.cursor.position(), self.interval);
         let branch = &mut self.branches[self.current.0];
         if branch.keyframes.last().is_none_or(|last| position >= last.position() + interval) {

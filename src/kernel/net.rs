@@ -70,7 +70,7 @@ impl Link {
 
 /// A unit of transmission on a connection: a frame, or a step in opening or closing it.
 #[derive(Debug, Clone)]
-pub(super) enum Parcel<P: ProcessTypes> {
+pub(super) enum Packet<P: ProcessTypes> {
     Open,
     Accepted,
     Refused,
@@ -95,7 +95,7 @@ pub struct Conn<P: ProcessTypes> {
     /// For each end: the time when its last parcel has left, on a link with a bandwidth.
     free_at: [Time; 2],
     /// For each end: the parcels it sent while the link was blocked.
-    pub(super) held: [VecDeque<Parcel<P>>; 2],
+    pub(super) held: [VecDeque<Packet<P>>; 2],
 }
 
 impl<P: ProcessTypes> Conn<P> {

@@ -16,9 +16,9 @@ pub trait ProcessTypes: Clone + Debug {
     /// A request from outside the simulation.
     type Input: Clone + Debug + Fold;
 
-    /// Returns whether a trap set for the next matching frame applies to this one.
-    fn is_trapped_by(frame: &Self::Frame, trap: Trap) -> bool {
-        let _ = (frame, trap);
+    /// Returns whether a one-shot fault set for the next matching frame applies to this one.
+    fn is_hit_by(frame: &Self::Frame, one_shot: OneShotFault) -> bool {
+        let _ = (frame, one_shot);
         false
     }
 
@@ -40,7 +40,7 @@ pub enum Loss {
 
 /// A fault that hits only the next matching frame that a process sends or receives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Trap {
+pub enum OneShotFault {
     /// The frame is lost. A real network would break the connection with it; this one does not.
     Lose,
     /// The frame is sent twice, as by an application that retries. No network does that by itself.

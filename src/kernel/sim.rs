@@ -3,11 +3,11 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use super::core::{Core, Due, Exit};
-use super::net::{Net, Parcel};
+use super::core::{Core, Exit, QueueEntry};
+use super::net::{Net, Packet};
 use super::{
     CloseReason, Conn, ConnId, Context, DropReason, EventId, EventKind, Link, LinkSpec, Loss,
-    ProcId, ProcState, Process, Rng, Span, Stimulus, Time, TimerId, Trace, Trap,
+    OneShotFault, ProcId, ProcState, Process, Rng, Span, Stimulus, Time, TimerId, Trace,
 };
 
 /// The time that passes when events cause each other in an endless loop: as if each had taken a real server
@@ -103,7 +103,7 @@ impl<P: Process> Sim<P> {
     }
 
     /// Returns whether such an input waits in the backlog of a process that is, or was, frozen.
-    pub fn will_hear(&self, id: ProcId, is: impl Fn(&P::Input) -> bool) -> bool {
+    pub fn has_queued_input(&self, id: ProcId, is: impl Fn(&P::Input) -> bool) -> bool {
         let waits =
             |(_, due): &(EventId, Stimulus<P>)| matches!(due, Stimulus::Input(input) if is(input));
         self.slots.get(id.0 as usize).is_some_and(|slot| slot.backlog.iter().any(waits))
@@ -133,7 +133,7 @@ impl<P: Process> Sim<P> {
             .sorted()
             .into_iter()
             .filter_map(|(at, due)| match due {
-                Due::Parcel { conn, from, parcel: Parcel::Frame { sent, .. } } => {
+                QueueEntry::Packet { conn, from, packet: Packet::Frame { sent, .. } } => {
                     let conn = self.core.net.conns.get(conn)?;
                     conn.open[1 - conn.side(*from)].then_some((*sent, at))
                 }
@@ -141,8 +141,8 @@ impl<P: Process> Sim<P> {
             })
             .collect();
         for conn in self.core.net.conns.values() {
-            for parcel in conn.held.iter().flatten() {
-                if let Parcel::Frame { sent, .. } = parcel {
+            for packet in conn.held.iter().flatten() {
+                if let Packet::Frame { sent, .. } = packet {
                     flights.push((*sent, Time::MAX));
                 }
             }
@@ -160,7 +160,7 @@ impl<P: Process> Sim<P> {
     /// Takes the next step. Returns false if there is none.
     pub fn step(&mut self) -> bool {
         let slots = &self.slots;
-        self.core.clear_queue(|net, due| is_void(slots, net, due));
+        self.core.clear_queue(|net, due| is_stale(slots, net, due));
         while self.core.queue.peek().is_some_and(|(at, _)| at <= Time::END) {
             let Some((at, due)) = self.core.queue.pop() else { break };
             self.core.now = self.core.now.max(at);
@@ -189,14 +189,14 @@ impl<P: Process> Sim<P> {
         if let Some(slot) = self.slots.get_mut(process.0 as usize) {
             Arc::make_mut(&mut slot.process).input_at_once(&input, slot.state);
         }
-        self.stimulate(process, id, Stimulus::Input(input));
+        self.dispatch(process, id, Stimulus::Input(input));
         id
     }
 
     /// Removes void entries from the front of the queue.
     fn discard_stale(&mut self) {
         while let Some((_, due)) = self.core.queue.peek() {
-            if !is_void(&self.slots, &self.core.net, due) {
+            if !is_stale(&self.slots, &self.core.net, due) {
                 return;
             }
             self.core.queue.pop();
@@ -204,30 +204,30 @@ impl<P: Process> Sim<P> {
     }
 
     /// Handles one entry of the queue. Returns false if it was void.
-    fn take(&mut self, due: Due<P>) -> bool {
+    fn take(&mut self, due: QueueEntry<P>) -> bool {
         match due {
-            Due::Timer { process, id, cause, timer } => {
+            QueueEntry::Timer { process, id, cause, timer } => {
                 let Some(slot) = self.slots.get_mut(process.0 as usize) else { return false };
                 if !slot.timers.remove(&id) {
                     return false;
                 }
                 let event = self.core.record(process, Some(cause), EventKind::Timer(timer.clone()));
-                self.stimulate(process, event, Stimulus::Timer(timer));
+                self.dispatch(process, event, Stimulus::Timer(timer));
                 true
             }
-            Due::Parcel { conn, from, parcel } => self.arrive(conn, from, parcel),
-            Due::Boot { process, id, cause } => {
+            QueueEntry::Packet { conn, from, packet } => self.arrive(conn, from, packet),
+            QueueEntry::Boot { process, id, cause } => {
                 let Some(slot) = self.slots.get(process.0 as usize) else { return false };
                 slot.boot == Some(id) && self.boot(process, Some(cause)).is_some()
             }
-            Due::Backlog { process } => {
+            QueueEntry::Backlog { process } => {
                 let Some(slot) = self.slots.get_mut(process.0 as usize) else { return false };
                 if slot.state != ProcState::Up {
                     return false;
                 }
                 let Some((cause, stimulus)) = slot.backlog.pop_front() else { return false };
                 if !slot.backlog.is_empty() {
-                    self.core.queue.push(self.core.now, Due::Backlog { process });
+                    self.core.queue.push(self.core.now, QueueEntry::Backlog { process });
                 }
                 self.handle(process, cause, stimulus);
                 true
@@ -236,28 +236,28 @@ impl<P: Process> Sim<P> {
     }
 
     /// Handles the arrival of a parcel. Returns false if it has no effect.
-    fn arrive(&mut self, id: ConnId, from: ProcId, parcel: Parcel<P>) -> bool {
+    fn arrive(&mut self, id: ConnId, from: ProcId, packet: Packet<P>) -> bool {
         let Some(conn) = self.core.net.conns.get_mut(&id) else { return false };
         let (side, to) = (conn.side(from), conn.peer(from));
         let dead = conn.gone[1 - side]
             || self.slots.get(to.0 as usize).is_none_or(|slot| slot.state == ProcState::Down);
         let port = conn.port;
         let dialled = conn.dialled;
-        match parcel {
-            Parcel::Open if dead => {
-                self.core.deliver_later(id, to, Parcel::Refused);
+        match packet {
+            Packet::Open if dead => {
+                self.core.deliver_later(id, to, Packet::Refused);
                 true
             }
-            Parcel::Open => {
+            Packet::Open => {
                 conn.open[1] = true;
-                self.core.deliver_later(id, to, Parcel::Accepted);
+                self.core.deliver_later(id, to, Packet::Accepted);
                 let kind = EventKind::Opened { conn: id, peer: from };
                 let event = self.core.record(to, Some(dialled), kind);
                 let opened = Stimulus::Opened { conn: id, peer: from, port, dialled: false };
-                self.stimulate(to, event, opened);
+                self.dispatch(to, event, opened);
                 true
             }
-            Parcel::Accepted => {
+            Packet::Accepted => {
                 if dead {
                     return false;
                 }
@@ -265,39 +265,39 @@ impl<P: Process> Sim<P> {
                 let kind = EventKind::Opened { conn: id, peer: from };
                 let event = self.core.record(to, Some(dialled), kind);
                 let opened = Stimulus::Opened { conn: id, peer: from, port, dialled: true };
-                self.stimulate(to, event, opened);
+                self.dispatch(to, event, opened);
                 true
             }
-            Parcel::Refused => {
+            Packet::Refused => {
                 self.core.net.conns.remove(&id);
                 if !dead {
                     self.closed(id, to, from, CloseReason::Refused, dialled);
                 }
                 true
             }
-            Parcel::Closed => {
+            Packet::Closed => {
                 let was_open = conn.open[1 - side];
-                self.core.lose_what_is_under_way(id, dialled, DropReason::PeerGone);
+                self.core.drop_in_flight(id, dialled, DropReason::PeerGone);
                 self.core.net.conns.remove(&id);
                 if was_open && !dead {
                     self.closed(id, to, from, CloseReason::Peer, dialled);
                 }
                 was_open
             }
-            Parcel::Frame { sent, frame } => {
+            Packet::Frame { sent, frame } => {
                 if !conn.open[1 - side] || dead {
                     let reason = DropReason::PeerGone;
                     self.core.record(to, Some(sent), EventKind::Dropped { sent, reason });
                     return true;
                 }
-                if self.core.is_trapped([from, to], Trap::Lose, &frame).is_some() {
-                    let reason = DropReason::Trap;
+                if self.core.take_one_shot([from, to], OneShotFault::Lose, &frame).is_some() {
+                    let reason = DropReason::OneShotFault;
                     self.core.record(to, Some(sent), EventKind::Dropped { sent, reason });
                     return true;
                 }
                 let kind = EventKind::Arrived { sent, conn: id, from };
                 let event = self.core.record(to, Some(sent), kind);
-                self.stimulate(to, event, Stimulus::Frame { conn: id, frame });
+                self.dispatch(to, event, Stimulus::Frame { conn: id, frame });
                 true
             }
         }
@@ -314,11 +314,11 @@ impl<P: Process> Sim<P> {
     ) {
         let kind = EventKind::Closed { conn, peer, reason };
         let event = self.core.record(process, Some(cause), kind);
-        self.stimulate(process, event, Stimulus::Closed { conn, peer, reason });
+        self.dispatch(process, event, Stimulus::Closed { conn, peer, reason });
     }
 
     /// Passes an event to a process: now if it runs, later if it is frozen, never if it is down.
-    fn stimulate(&mut self, process: ProcId, cause: EventId, stimulus: Stimulus<P>) {
+    fn dispatch(&mut self, process: ProcId, cause: EventId, stimulus: Stimulus<P>) {
         let Some(slot) = self.slots.get_mut(process.0 as usize) else { return };
         match slot.state {
             ProcState::Down => {}
@@ -340,7 +340,7 @@ impl<P: Process> Sim<P> {
                 let id = self.core.next_timer();
                 slot.boot = Some(id);
                 let at = self.core.now + after;
-                self.core.queue.push(at, Due::Boot { process, id, cause });
+                self.core.queue.push(at, QueueEntry::Boot { process, id, cause });
             }
         }
     }
@@ -361,13 +361,15 @@ impl<P: Process> Sim<P> {
 }
 
 /// Returns whether an entry of the queue has become void.
-fn is_void<P: Process>(slots: &[Slot<P>], net: &Net<P>, due: &Due<P>) -> bool {
+fn is_stale<P: Process>(slots: &[Slot<P>], net: &Net<P>, due: &QueueEntry<P>) -> bool {
     let slot = |process: ProcId| slots.get(process.0 as usize);
     match due {
-        Due::Timer { process, id, .. } => slot(*process).is_none_or(|s| !s.timers.contains(id)),
-        Due::Parcel { conn, .. } => !net.conns.contains_key(conn),
-        Due::Boot { process, id, .. } => slot(*process).is_none_or(|s| s.boot != Some(*id)),
-        Due::Backlog { process } => {
+        QueueEntry::Timer { process, id, .. } => {
+            slot(*process).is_none_or(|s| !s.timers.contains(id))
+        }
+        QueueEntry::Packet { conn, .. } => !net.conns.contains_key(conn),
+        QueueEntry::Boot { process, id, .. } => slot(*process).is_none_or(|s| s.boot != Some(*id)),
+        QueueEntry::Backlog { process } => {
             slot(*process).is_none_or(|s| s.state != ProcState::Up || s.backlog.is_empty())
         }
     }

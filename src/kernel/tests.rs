@@ -51,7 +51,7 @@ impl ProcessTypes for Talker {
     type Note = u64;
     type Input = Order;
 
-    fn is_trapped_by(frame: &u64, _: Trap) -> bool {
+    fn is_hit_by(frame: &u64, _: OneShotFault) -> bool {
         frame % 2 == 1
     }
 
@@ -366,22 +366,22 @@ fn timers_that_were_taken_back_do_not_pile_up() {
 }
 
 #[test]
-fn a_trap_takes_one_frame_of_its_kind() {
+fn a_one_shot_fault_takes_one_frame_of_its_kind() {
     let mut sim = pair(plain());
-    sim.set_trap(B, Trap::Lose);
-    sim.set_trap(A, Trap::Twice);
-    // For talkers, the frames that match a trap are the odd numbers.
+    sim.set_one_shot(B, OneShotFault::Lose);
+    sim.set_one_shot(A, OneShotFault::Twice);
+    // For talkers, the frames that match a one-shot fault are the odd numbers.
     say(&mut sim, 0..6);
     run(&mut sim);
     assert_eq!(heard(&sim), [0, 1, 2, 3, 4, 5], "one of the two ones is lost");
-    assert_eq!(sim.traps().count(), 0);
-    sim.set_trap(A, Trap::Twice);
+    assert_eq!(sim.one_shots().count(), 0);
+    sim.set_one_shot(A, OneShotFault::Twice);
     say(&mut sim, 7..8);
     run(&mut sim);
     assert_eq!(heard(&sim).len(), 8);
-    sim.set_trap(A, Trap::Twice);
-    sim.clear_traps(A);
-    sim.set_trap(B, Trap::Lose);
+    sim.set_one_shot(A, OneShotFault::Twice);
+    sim.clear_one_shots(A);
+    sim.set_one_shot(B, OneShotFault::Lose);
     sim.crash(B, Loss::Memory);
-    assert_eq!(sim.traps().count(), 0, "nobody is left for whom it would wait");
+    assert_eq!(sim.one_shots().count(), 0, "nobody is left for whom it would wait");
 }

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use super::{
-    CloseReason, ConnId, Digest, EventId, Fold, LinkSpec, Loss, Port, ProcId, ProcessTypes, Time,
-    Trap,
+    CloseReason, ConnId, Digest, EventId, Fold, LinkSpec, Loss, OneShotFault, Port, ProcId,
+    ProcessTypes, Time,
 };
 
 /// The number of events in a chunk. Small, because the unfinished chunk is what a clone copies.
@@ -136,13 +136,13 @@ pub enum EventKind<P: ProcessTypes> {
         /// The new properties.
         spec: LinkSpec,
     },
-    /// A trap was set for the next matching frame that the process sends or receives.
-    TrapSet {
-        /// The trap.
-        trap: Trap,
+    /// A one-shot fault was set for the next matching frame that the process sends or receives.
+    OneShotSet {
+        /// The one-shot fault.
+        one_shot: OneShotFault,
     },
-    /// The process's traps were removed.
-    TrapsCleared,
+    /// The process's one-shot faults were removed.
+    OneShotsCleared,
     /// Events have caused each other in an endless loop within one moment, the last one here; so time
     /// passes now.
     Endless,
@@ -157,8 +157,8 @@ pub enum DropReason {
     LinkCut,
     /// The receiver is down, or has closed the connection.
     PeerGone,
-    /// A trap was set for it.
-    Trap,
+    /// A one-shot fault was set for it.
+    OneShotFault,
 }
 
 /// The events so far.
@@ -318,13 +318,13 @@ impl<P: ProcessTypes> Fold for EventKind<P> {
                 digest.word(u64::from(peer.0));
                 spec.fold(digest);
             }
-            Self::TrapSet { trap } => digest.variant(trap),
+            Self::OneShotSet { one_shot } => digest.variant(one_shot),
             Self::Note(note) => note.fold(digest),
             Self::Started
             | Self::Removed
             | Self::Paused
             | Self::Resumed
-            | Self::TrapsCleared
+            | Self::OneShotsCleared
             | Self::Endless => {}
         }
     }

@@ -10,7 +10,7 @@ use crate::nats::api::{
 };
 use crate::nats::{Message, nuid};
 
-use super::answer::Answered;
+use super::answer::AuditEntry;
 use super::cluster::Cluster;
 use super::hosted::{ConsumerId, Effect, Effects};
 use super::{Account, Context};
@@ -18,7 +18,7 @@ use super::{Account, Context};
 impl Cluster {
     /// Publishes an advisory if anybody in the cluster subscribes to its subject. `json` gets an id
     /// of its own.
-    fn announce(
+    fn publish_advisory(
         &self,
         cx: &mut Context<'_>,
         subject: &str,
@@ -40,7 +40,7 @@ impl Cluster {
         effects: &mut Effects,
     ) {
         let now = self.wall(cx.now());
-        self.announce(cx, &advisory.subject(stream), effects, |id| {
+        self.publish_advisory(cx, &advisory.subject(stream), effects, |id| {
             advisory.to_json(id, now, stream, self.domain())
         });
     }
@@ -55,7 +55,7 @@ impl Cluster {
     ) {
         let (now, account, domain) = (cx.now(), Account::Global.name(), self.domain());
         let by = Publisher { stream, consumer, account, domain };
-        self.announce(cx, &advisory.subject(stream, consumer), effects, |id| {
+        self.publish_advisory(cx, &advisory.subject(stream, consumer), effects, |id| {
             advisory.to_json(id, now, by)
         });
     }
@@ -70,8 +70,8 @@ impl Cluster {
         effects: &mut Effects,
     ) {
         let now: Stamp = cx.now().into();
-        self.announce(cx, &advisory.subject(stream), effects, |id| {
-            advisory.to_json(id, now, stream, self.audited(asker), self.domain())
+        self.publish_advisory(cx, &advisory.subject(stream), effects, |id| {
+            advisory.to_json(id, now, stream, self.advisory_client(asker), self.domain())
         });
     }
 
@@ -80,7 +80,7 @@ impl Cluster {
     pub(super) fn audit(
         &self,
         cx: &mut Context<'_>,
-        Answered { subject, request, asker, answer, by }: &Answered,
+        AuditEntry { subject, request, asker, answer, by }: &AuditEntry,
         effects: &mut Effects,
     ) {
         let reads = matches!(Endpoint::parse(subject), Some(Endpoint::MsgGet(_)));
@@ -91,13 +91,13 @@ impl Cluster {
             return;
         }
         let now = self.wall(cx.now());
-        self.announce(cx, ApiAudit::SUBJECT, effects, |id| {
+        self.publish_advisory(cx, ApiAudit::SUBJECT, effects, |id| {
             let audit = ApiAudit {
                 r#type: ApiAudit::TYPE,
                 id,
                 timestamp: now.into(),
                 server: self.config.member_name(*by),
-                client: self.audited(*asker),
+                client: self.advisory_client(*asker),
                 subject,
                 request: &String::from_utf8_lossy(request),
                 response: &String::from_utf8_lossy(answer),
@@ -108,7 +108,7 @@ impl Cluster {
     }
 
     /// Returns a client as advisories show it.
-    fn audited(&self, conn: Option<ConnId>) -> Option<AuditedClient<'_>> {
+    fn advisory_client(&self, conn: Option<ConnId>) -> Option<AuditedClient<'_>> {
         let client = self.router.clients.get(&conn?)?;
         Some(AuditedClient {
             start: client.since.into(),

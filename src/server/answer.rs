@@ -29,7 +29,7 @@ pub struct Answer {
 
 /// An answered request, for the audit advisory.
 #[derive(Debug)]
-pub(crate) struct Answered {
+pub(crate) struct AuditEntry {
     /// The subject of the request.
     pub(super) subject: Subject,
     /// The body of the request.

@@ -9,9 +9,9 @@ use crate::nats::api::{ApiError, StreamAdvisory};
 
 use super::answer::{answer, paused, refusal};
 use super::cluster::Asset;
-use super::group::GroupCall;
-use super::hosted::{ConsumerId, Effect, Gone};
+use super::hosted::{ConsumerId, Effect, RemovalReason};
 use super::meta::{MetaCommand, MetaState, Requester};
+use super::raft_member::GroupCall;
 use super::{Context, Server};
 
 impl Server {
@@ -20,7 +20,7 @@ impl Server {
         let confirms = self.cluster.confirms(command, cx.now());
         let changed = self.cluster.assignments.apply(command);
         // Past changes only update the list while this server learns it again.
-        if !self.relearns {
+        if !self.is_recovering_meta {
             self.update_streams(cx, command, changed, confirms);
         }
     }
@@ -76,9 +76,12 @@ impl Server {
             }
             MetaCommand::Delete { stream, requester } => {
                 let was_leader = self.streams.leads(stream, None);
-                self.remove_stream(cx, stream, Gone::Deleted);
+                self.remove_stream(cx, stream, RemovalReason::Deleted);
                 if was_leader {
-                    self.run(cx, vec![Effect::Advise(Arc::clone(stream), StreamAdvisory::Deleted)]);
+                    self.execute(
+                        cx,
+                        vec![Effect::AdviseStream(Arc::clone(stream), StreamAdvisory::Deleted)],
+                    );
                 }
                 if confirms {
                     self.respond(
@@ -145,7 +148,7 @@ impl Server {
                 self.remove_consumer(
                     cx,
                     &(Arc::clone(stream), Arc::clone(consumer)),
-                    Gone::Deleted,
+                    RemovalReason::Deleted,
                 );
                 self.sweep(cx, stream);
                 if let Some(requester) = requester.as_ref().filter(|_| confirms) {
@@ -199,7 +202,7 @@ impl Server {
     pub(super) fn reconcile_all(&mut self, cx: &mut Context<'_>, before: &MetaState) {
         let assignments = self.cluster.assignments.clone();
         for (name, _) in before.streams().filter(|(name, _)| assignments.get(name).is_none()) {
-            self.remove_stream(cx, name, Gone::Deleted);
+            self.remove_stream(cx, name, RemovalReason::Deleted);
         }
         for (name, assignment) in assignments.streams() {
             if before.get(name) == Some(assignment) {
@@ -227,7 +230,7 @@ impl Server {
         let deleted: Vec<ConsumerId> =
             visible.map(|hosted| hosted.id()).filter(|id| !assigned.contains_key(&id.1)).collect();
         for id in deleted {
-            self.remove_consumer(cx, &id, Gone::Deleted);
+            self.remove_consumer(cx, &id, RemovalReason::Deleted);
         }
         for (consumer, known) in &*assigned {
             let asset = (Arc::clone(name), Some(Arc::clone(consumer)));

@@ -5,14 +5,14 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::jetstream::consumer::{Consumer, Cx, Output};
+use crate::jetstream::consumer::{Consumer, ConsumerContext, Output};
 use crate::nats::Message;
 use crate::nats::api::ConsumerReset;
 use crate::nats::api::response::Response;
 
-use super::group::GroupEntry;
-use super::hosted::{ConsumerId, Effect, Gone, LocalConsumer};
+use super::hosted::{ConsumerId, Effect, LocalConsumer, RemovalReason};
 use super::meta::MetaCommand;
+use super::raft_member::GroupEntry;
 use super::router::Origin;
 use super::{ConsumerNote, Context, Delivery, HostedConsumer, Server};
 
@@ -22,14 +22,14 @@ impl Server {
         &mut self,
         cx: &mut Context<'_>,
         id: &ConsumerId,
-        call: impl FnOnce(&mut Consumer, &mut Cx<'_>),
+        call: impl FnOnce(&mut Consumer, &mut ConsumerContext<'_>),
     ) {
         let Some(mut local) = self.streams.consumer(id) else { return };
         let ((), out) = local.call(cx, &self.cluster, call);
         if out.is_empty() {
             local.hosted.arm(cx);
         } else {
-            self.carry_out_consumer(cx, id, out);
+            self.execute_consumer_outputs(cx, id, out);
         }
     }
 
@@ -38,7 +38,7 @@ impl Server {
         let Some(mut local) = self.streams.consumer(id) else { return };
         let Some((cause, out)) = local.tick(cx, &self.cluster) else { return };
         let before = cx.because(cause);
-        self.carry_out_consumer(cx, id, out);
+        self.execute_consumer_outputs(cx, id, out);
         cx.because(before);
         if let Some(local) = self.streams.consumer(id) {
             local.hosted.end_tick();
@@ -50,7 +50,7 @@ impl Server {
         &mut self,
         cx: &mut Context<'_>,
         stream: &Arc<str>,
-        mut call: impl FnMut(&mut Consumer, &mut Cx<'_>),
+        mut call: impl FnMut(&mut Consumer, &mut ConsumerContext<'_>),
     ) {
         let Some(hosted) = self.streams.get(stream) else { return };
         let led: Vec<ConsumerId> = hosted.led_consumers().map(HostedConsumer::id).collect();
@@ -60,7 +60,7 @@ impl Server {
     }
 
     /// Executes a consumer's outputs in order, and sets its timer.
-    pub(super) fn carry_out_consumer(
+    pub(super) fn execute_consumer_outputs(
         &mut self,
         cx: &mut Context<'_>,
         id: &ConsumerId,
@@ -74,8 +74,11 @@ impl Server {
             match output {
                 Output::Deliver { to, message, sseq: seq, dseq, deliveries } => {
                     let (subject, to_all) = (Arc::clone(&message.subject), Arc::clone(&to));
-                    hosted.delivers(cx, Delivery { seq, dseq, deliveries, subject, to: to_all });
-                    let reached = self.route_to(cx, &to, &message, Origin::Consumer);
+                    hosted.record_delivery(
+                        cx,
+                        Delivery { seq, dseq, deliveries, subject, to: to_all },
+                    );
+                    let reached = self.route(cx, &to, &message, Origin::Consumer);
                     cx.because(cause);
                     if reached == 0
                         && let Some(mut consumer) = self.streams.consumer(id)
@@ -120,10 +123,10 @@ impl Server {
                 }
                 Output::Advise(_) if hosted.is_hidden() => {}
                 Output::Advise(advisory) => {
-                    self.run(cx, vec![Effect::AdviseConsumer(id.clone(), advisory)]);
+                    self.execute(cx, vec![Effect::AdviseConsumer(id.clone(), advisory)]);
                 }
                 Output::Inactive if hosted.is_hidden() => {
-                    self.remove_consumer(cx, id, Gone::Deleted)
+                    self.remove_consumer(cx, id, RemovalReason::Deleted)
                 }
                 Output::Inactive => {
                     let (stream, consumer) = id.clone();
@@ -131,8 +134,8 @@ impl Server {
                     let command = MetaCommand::DeleteConsumer { stream, consumer, requester };
                     self.forward_meta(cx, command);
                 }
-                Output::Happened(happening) => {
-                    let cause = hosted.happened(cx, happening);
+                Output::Event(consumer_event) => {
+                    let cause = hosted.record_event(cx, consumer_event);
                     cx.because(cause);
                 }
             }

@@ -17,8 +17,8 @@ use crate::jetstream::raft::Message as RaftMessage;
 use crate::kernel::{ProcId, Span, Time};
 use crate::nats::Message;
 
-use super::group::{GroupCall, META};
 use super::hosted::Streams;
+use super::raft_member::{GroupCall, META};
 use super::router::Target;
 use super::{Context, RaftFrame, RouteOp, Server, Timer};
 
@@ -167,7 +167,7 @@ impl Server {
     /// Continues after a write. Does nothing if it still waits for the disk.
     pub(super) fn written(&mut self, cx: &mut Context<'_>, write: Option<Write>) {
         match write {
-            Some(Write::Message(target, message)) => self.store(cx, &target, &message),
+            Some(Write::Message(target, message)) => self.deliver_to_stream(cx, &target, &message),
             Some(Write::Incoming(from, frame)) => self.group_message(cx, from, &frame),
             Some(Write::Outgoing(group, outgoing)) => {
                 for (to, frame) in outgoing.frames {

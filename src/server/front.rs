@@ -16,8 +16,8 @@ use crate::nats::api::{
 };
 use crate::nats::{Message, Subject};
 
-use super::answer::{Answer, Answered, answer, refusal};
-use super::api::{Call, Gather, Outcome, Responsible, check_body, info_response};
+use super::answer::{Answer, AuditEntry, answer, refusal};
+use super::api::{Call, Gather, Outcome, Responder, check_body, info_response};
 use super::cluster::Cluster;
 use super::hosted::{Effect, ServerParts};
 use super::meta::Requester;
@@ -77,7 +77,7 @@ impl Front {
         match timer {
             Timer::Refuse(reply) => self.refuse_late(server, &reply),
             Timer::Gather(id) | Timer::GatherConsumers(id) => self.finish_gather(server, id),
-            Timer::Transfer(key) => self.transfers.late(server, &key),
+            Timer::Transfer(key) => self.transfers.time_out(server, &key),
             // Sends the oldest delayed error answer.
             _ => {
                 if let Some(oldest) = self.refusals.pop_front() {
@@ -102,7 +102,7 @@ impl Front {
         let (subject, headers) = (Arc::clone(subject), message.headers.clone());
         let payload = message.payload.clone();
         let request = Message { subject, reply: Some(reply), headers, payload };
-        server.cluster.router.routes.tell_all(server.cx, &RouteOp::system(request.clone()));
+        server.cluster.router.routes.broadcast(server.cx, &RouteOp::system(request.clone()));
         request
     }
 
@@ -143,7 +143,7 @@ impl Front {
             return if [".G.", ".C."].iter().any(|kind| message.subject.contains(kind)) {
                 self.gathered(server, message)
             } else {
-                self.answered(server, message, from)
+                self.forward_answer(server, message, from)
             };
         }
         if !message.subject.starts_with("$JSC.") {
@@ -159,7 +159,7 @@ impl Front {
     }
 
     /// Forwards the answer to a request that this server received from a client.
-    fn answered(&mut self, server: &mut ServerParts<'_>, answer: &Message, by: ProcId) {
+    fn forward_answer(&mut self, server: &mut ServerParts<'_>, answer: &Message, by: ProcId) {
         // A second answer finds no request that waits for it.
         let Some(request) = self.requests.remove(&answer.subject) else { return };
         if let Some(reply) = &request.reply {
@@ -176,7 +176,7 @@ impl Front {
             if server.cluster.interest().has_interest(ApiAudit::SUBJECT) {
                 let Request { subject, body: request, by: asker, .. } = request;
                 let answer = answer.payload.clone();
-                let answered = Answered { subject, request, asker, answer, by };
+                let answered = AuditEntry { subject, request, asker, answer, by };
                 server.effects.push(Effect::Audit(Box::new(answered)));
             }
         } else if let Some((start, bytes)) = self.restores.remove(&answer.subject) {
@@ -197,7 +197,7 @@ impl Front {
         let Some(endpoint) = endpoint.filter(|_| !has_leader) else { return };
         let answer = refusal(endpoint, ApiError::CLUSTER_NOT_AVAILABLE);
         let message = Message::new(Arc::clone(reply), answer.json);
-        self.answered(server, &message, server.cluster.config.me);
+        self.forward_answer(server, &message, server.cluster.config.me);
     }
 
     /// Sends an answer to the server that received the request.
@@ -231,7 +231,7 @@ impl Front {
 
     fn send(&mut self, server: &mut ServerParts<'_>, requester: &Requester, message: Message) {
         if requester.server == server.cluster.config.me {
-            return self.answered(server, &message, requester.server);
+            return self.forward_answer(server, &message, requester.server);
         }
         server.cluster.router.routes.send(server.cx, requester.server, RouteOp::system(message));
     }
@@ -273,22 +273,22 @@ impl Front {
             requester: &requester,
         };
         let outcome = match call.responsible() {
-            Responsible::Other => return,
-            Responsible::Refuses(error) => Err(error),
-            Responsible::This => check_api_level(headers)
+            Responder::Other => return,
+            Responder::Refuses(error) => Err(error),
+            Responder::This => check_api_level(headers)
                 .and_then(|()| check_body(endpoint, body))
                 .and_then(|()| server.cluster.check_identity(endpoint, headers))
                 .and_then(|()| call.execute(server.cx.rng())),
         };
-        let done =
-            outcome.and_then(|outcome| self.react(server, outcome, (endpoint, body), &requester));
+        let done = outcome
+            .and_then(|outcome| self.handle_outcome(server, outcome, (endpoint, body), &requester));
         if let Err(error) = done {
             self.refuse(server, &request.subject, (requester, error));
         }
     }
 
     /// Handles the outcome of a request.
-    fn react(
+    fn handle_outcome(
         &mut self,
         server: &mut ServerParts<'_>,
         outcome: Outcome,
@@ -347,7 +347,7 @@ impl Front {
         let (outcome, endpoint) =
             (Outcome::Send(gather.saved(last)), Endpoint::StreamSnapshot(&name));
         let request = (endpoint, &body[..]);
-        let done = self.react(server, outcome, request, &requester);
+        let done = self.handle_outcome(server, outcome, request, &requester);
         if let Err(error) = done {
             self.respond(server, &requester, refusal(endpoint, error));
         }
@@ -364,7 +364,7 @@ impl Front {
             return;
         }
         let Some(reply) = message.reply.as_ref().filter(|_| message.payload.is_empty()) else {
-            return self.transfers.chunk_came(server, key, message);
+            return self.transfers.receive_chunk(server, key, message);
         };
         if let Some(receiving) = self.transfers.stop_receiving(server, key) {
             self.restore(server, &receiving, (key, reply));
@@ -385,7 +385,7 @@ impl Front {
         let waits = Arc::clone(&requester.reply);
         self.restores.insert(waits, (receiving.began, receiving.bytes));
         match receiving.restoration(server, requester.clone()) {
-            Ok(command) => server.effects.push(Effect::Propose(command)),
+            Ok(command) => server.effects.push(Effect::ProposeMeta(command)),
             Err(error) => {
                 let text = Response::<Created>::error("stream_create", error).to_json();
                 self.respond_raw(server, &requester, text);

@@ -42,10 +42,10 @@ impl Server {
             GroupEvent::MembersChanged => self.offer_direct(cx, name),
             GroupEvent::Follows => {
                 stream.created_for = None;
-                stream.look_soon(cx);
+                stream.arm_caught_up_check(cx);
             }
         }
-        self.run(cx, effects);
+        self.execute(cx, effects);
     }
 
     fn consumer_group_event(&mut self, cx: &mut Context<'_>, id: &ConsumerId, event: GroupEvent) {
@@ -60,7 +60,7 @@ impl Server {
             GroupEvent::MembersChanged => {}
             GroupEvent::Follows => local.hosted.created_for = None,
         }
-        self.run(cx, effects);
+        self.execute(cx, effects);
     }
 
     /// Makes this server the leader of a stream.
@@ -133,7 +133,7 @@ impl Server {
         let Some(mut led) = self.streams.led(name) else { return };
         let Some(requester) = led.created_for.take() else { return };
         let info = led.created_info(cx.now(), &self.cluster);
-        self.run(cx, vec![Effect::Advise(Arc::clone(name), StreamAdvisory::Created)]);
+        self.execute(cx, vec![Effect::AdviseStream(Arc::clone(name), StreamAdvisory::Created)]);
         self.with_front(cx, |front, server| front.created(server, &requester, info));
     }
 
@@ -194,7 +194,7 @@ impl Server {
         for asset in self.streams.move_timer_fired(&self.cluster) {
             let mut effects = Effects::new();
             self.streams.advance_move(cx, &self.cluster, &asset, &mut effects);
-            self.run(cx, effects);
+            self.execute(cx, effects);
         }
         self.streams.arm_moves(cx, &self.cluster);
     }

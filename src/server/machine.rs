@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::jetstream::raft::ElectionBias;
 use crate::kernel::{Digest, Fold, Span, Time};
 
-use super::group::GroupCall;
+use super::raft_member::GroupCall;
 use super::{Context, Damage, HostedStream, Server};
 
 /// A condition of a server's machine, or a bias of its elections.

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::stream::Taken;
+use crate::jetstream::stream::PublishDecision;
 use crate::kernel::{ConnId, ProcId, Span};
 use crate::nats::protocol::ClientOp;
 use crate::nats::{Message, Subject};
@@ -22,7 +22,7 @@ const NESTED: u32 = 16;
 
 impl Server {
     /// Handles an operation of a client.
-    pub(super) fn client_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: ClientOp) {
+    pub(super) fn handle_client_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: ClientOp) {
         let clients = &mut self.cluster.router.clients;
         let ClientOp::Pub(message) = op else {
             let changes = clients.op(cx, conn, op);
@@ -31,9 +31,9 @@ impl Server {
         match clients.accept(cx, conn, &message) {
             Ok((no_responders, echo)) => {
                 let origin = Origin::Client { conn, echo };
-                let delivered = self.route_to(cx, &message.subject, &message, origin);
+                let delivered = self.route(cx, &message.subject, &message, origin);
                 if delivered == 0 && no_responders {
-                    self.cluster.router.clients.tell_no_responders(cx, conn, &message);
+                    self.cluster.router.clients.send_no_responders(cx, conn, &message);
                 }
             }
             Err(violation) => {
@@ -43,7 +43,7 @@ impl Server {
                     && let Ok(Some(trace)) =
                         self.cluster.router.begin_trace(wall, &message, origin, Some(why))
                 {
-                    self.tell_trace(cx, &trace);
+                    self.publish_trace(cx, &trace);
                 }
                 let changes = self.cluster.router.clients.reject(cx, conn, &violation);
                 self.change_interest(cx, changes);
@@ -52,7 +52,7 @@ impl Server {
     }
 
     /// Handles a frame of another server of the cluster.
-    pub(super) fn route_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: RouteOp) {
+    pub(super) fn handle_route_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: RouteOp) {
         let Some(peer) = self.cluster.router.routes.heard(conn) else { return };
         match op {
             RouteOp::Proposal(command) => {
@@ -63,7 +63,7 @@ impl Server {
             RouteOp::Message { account: Account::Global, message, to, queues, plain, origin } => {
                 let to = to.as_ref().unwrap_or(&message.subject);
                 let (queues, leaf) = (&*queues, origin.as_ref());
-                self.route_to(cx, to, &message, Origin::Route { from: peer, queues, plain, leaf });
+                self.route(cx, to, &message, Origin::Route { from: peer, queues, plain, leaf });
             }
             RouteOp::Message { account: Account::System, message, .. } => {
                 self.system_message(cx, peer, &message);
@@ -81,15 +81,15 @@ impl Server {
     }
 
     /// Handles a frame of a server of another cluster.
-    pub(super) fn leaf_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: LeafOp) {
+    pub(super) fn handle_leaf_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: LeafOp) {
         let Some((cluster, from_hub)) = self.cluster.router.heard_leaf(conn) else { return };
         if let LeafOp::Message { message, to, queues, plain } = op {
             let to = to.as_ref().unwrap_or(&message.subject);
             let (queues, cluster) = (&*queues, &cluster);
             let origin = Origin::Leaf { conn, cluster, from_hub, queues, plain };
-            self.route_to(cx, to, &message, origin);
+            self.route(cx, to, &message, origin);
         } else {
-            let changes = self.cluster.router.leaf_op(cx, conn, op);
+            let changes = self.cluster.router.handle_leaf_op(cx, conn, op);
             self.change_interest(cx, changes);
         }
     }
@@ -104,13 +104,13 @@ impl Server {
             for id in self.streams.delivering_to(&subject) {
                 self.notify_interest(cx, &id);
             }
-            self.run(cx, effects);
+            self.execute(cx, effects);
         }
     }
 
     /// Publishes a message of this server itself.
     pub(super) fn publish(&mut self, cx: &mut Context<'_>, message: &Message) {
-        self.route_to(cx, &message.subject, message, Origin::Internal);
+        self.route(cx, &message.subject, message, Origin::Internal);
     }
 
     /// Receives an API request of a client.
@@ -136,7 +136,7 @@ impl Server {
             cluster.router.routes.goodbye(cx.now(), from);
             let groups = streams.members().map(|(_, member)| member);
             let members = cluster.meta.iter_mut().chain(groups);
-            return members.for_each(|member| member.raft.say_left(from.0));
+            return members.for_each(|member| member.raft.mark_stopped(from.0));
         }
         self.with_front(cx, |front, server| front.system_message(server, from, message));
     }
@@ -144,7 +144,7 @@ impl Server {
     /// Routes a message in the clients' account to the subscribers of `to`, which see the message's own
     /// subject. Returns the number of recipients; a stream, an endpoint of the API and another server count
     /// as one each.
-    pub(super) fn route_to(
+    pub(super) fn route(
         &mut self,
         cx: &mut Context<'_>,
         to: &Subject,
@@ -155,14 +155,15 @@ impl Server {
         let Ok(mut trace) = self.cluster.router.begin_trace(wall, message, origin, None) else {
             return 1;
         };
-        let delivered = self.route_traced(cx, to, message, origin, &mut trace);
+        let delivered = self.route_to_targets(cx, to, message, origin, &mut trace);
         if let Some(trace) = trace {
             self.end_trace(cx, *trace, &message.subject, origin, delivered);
         }
         delivered
     }
 
-    fn route_traced(
+    /// Maps the subject, delivers the message to the recipients here, and forwards it to other servers.
+    fn route_to_targets(
         &mut self,
         cx: &mut Context<'_>,
         to: &Subject,
@@ -192,7 +193,7 @@ impl Server {
             (to, message)
         };
         while let Some(target) = routing.next(&self.cluster.router, cx.rng()) {
-            delivered += usize::from(self.hand_over(cx, target, message, origin, trace));
+            delivered += usize::from(self.deliver(cx, target, message, origin, trace));
         }
         delivered + self.cluster.router.forward(cx, wall, routing, (to, message), trace)
     }
@@ -213,19 +214,19 @@ impl Server {
             let stream = stream.as_ref().map(|(stream, _)| Arc::clone(stream));
             cx.note(Note::Traced { subject: Arc::clone(subject), to: to.into(), stream });
         }
-        let Some((stream, message)) = stream else { return self.tell_trace(cx, &trace) };
+        let Some((stream, message)) = stream else { return self.publish_trace(cx, &trace) };
         self.cluster.router.traces.wait(trace, &stream);
-        self.hand_over(cx, &Target::Stream(stream), &message, origin, &mut None);
+        self.deliver(cx, &Target::Stream(stream), &message, origin, &mut None);
     }
 
     /// Publishes a trace.
-    pub(super) fn tell_trace(&mut self, cx: &mut Context<'_>, trace: &Trace) {
+    pub(super) fn publish_trace(&mut self, cx: &mut Context<'_>, trace: &Trace) {
         let message = self.cluster.router.trace_message(self.cluster.wall(cx.now()), trace);
         self.publish(cx, &message);
     }
 
-    /// Delivers a message to a recipient on this server. Returns false if it was not delivered.
-    fn hand_over(
+    /// Delivers a message to a recipient on this server, now or in a moment. Returns false if it was not delivered.
+    fn deliver(
         &mut self,
         cx: &mut Context<'_>,
         target: &Target,
@@ -248,7 +249,7 @@ impl Server {
         if is_own_echo {
             return false;
         }
-        let nested = self.memory.nested;
+        let nested = self.deliveries.nested;
         let is_deep = nested >= NESTED;
         let is_later = match target {
             Target::Stream(_) => is_deep || matches!(origin, Origin::Consumer),
@@ -259,18 +260,18 @@ impl Server {
         if is_later {
             // Two streams that deliver to each other never stop, and time has to pass meanwhile. The same
             // holds for messages to a mirror or a source from its own server.
-            self.memory.later.push_back((target.clone(), message.clone()));
+            self.deliveries.later.push_back((target.clone(), message.clone()));
             cx.set_timer(LATER, Timer::Later);
             return true;
         }
-        self.memory.nested = nested + 1;
-        let taken = self.deliver(cx, target, message);
-        self.memory.nested = nested;
-        taken
+        self.deliveries.nested = nested + 1;
+        let delivered = self.deliver_now(cx, target, message);
+        self.deliveries.nested = nested;
+        delivered
     }
 
     /// Delivers a message to a recipient on this server, now. Returns false if there is no such recipient.
-    pub(super) fn deliver(
+    pub(super) fn deliver_now(
         &mut self,
         cx: &mut Context<'_>,
         target: &Target,
@@ -289,7 +290,7 @@ impl Server {
                 let write = self.disk.put(cx, write, &self.streams);
                 self.written(cx, write);
             }
-            Target::Stream(_) | Target::Sourcing(..) => self.store(cx, target, message),
+            Target::Stream(_) | Target::Sourcing(..) => self.deliver_to_stream(cx, target, message),
             Target::Direct(name) => self.with_stream(cx, name, |stream, _, cluster, effects| {
                 stream.direct_get(message, cluster.domain(), effects);
             }),
@@ -308,10 +309,15 @@ impl Server {
         true
     }
 
-    /// Passes a message to a stream led here, or to its mirror or source.
-    pub(super) fn store(&mut self, cx: &mut Context<'_>, target: &Target, message: &Message) {
+    /// Delivers a message to a stream led here, or to its mirror or source.
+    pub(super) fn deliver_to_stream(
+        &mut self,
+        cx: &mut Context<'_>,
+        target: &Target,
+        message: &Message,
+    ) {
         match target {
-            Target::Stream(stream) => self.ingest(cx, stream, message),
+            Target::Stream(stream) => self.check_and_propose(cx, stream, message),
             Target::Sourcing(name, id) => {
                 self.with_led_stream(cx, name, |led, cx, cluster, effects| {
                     led.sourcing_message(cx, cluster, id, message, effects);
@@ -321,36 +327,38 @@ impl Server {
         }
     }
 
-    /// Handles a message for a stream led here.
-    fn ingest(&mut self, cx: &mut Context<'_>, name: &Arc<str>, message: &Message) {
+    /// Lets a stream led here check a message, and proposes it or answers with the reason against it.
+    fn check_and_propose(&mut self, cx: &mut Context<'_>, name: &Arc<str>, message: &Message) {
         let (before, now) = (cx.cause(), cx.now());
         let Self { cluster, streams, .. } = self;
         let traced = cluster.router.traces.find(name, message);
         let (message, only_traced) =
             traced.as_ref().map_or((message, false), |traced| (&traced.message, traced.only));
         let Some(mut stream) = streams.led(name) else { return };
-        let taken = stream.take(message, only_traced, (now, cx.rng()), cluster);
+        let decision = stream.check_publish(message, only_traced, (now, cx.rng()), cluster);
         // The usual case needs no list of effects.
         if traced.is_none()
-            && let Taken::Command(command) = taken
+            && let PublishDecision::Command(command) = decision
         {
-            self.command(cx, name, command);
+            self.propose_stream(cx, name, command);
             cx.because(before);
             return;
         }
-        let (mut trace, mut goes_on) = (None, true);
+        let (mut trace, mut proceeds) = (None, true);
         if let Some(traced) = &traced {
             let (wall, next) = (cluster.wall(now), stream.next_index());
-            (trace, goes_on) = cluster.router.traces.taken(wall, traced, &taken, next);
+            (trace, proceeds) =
+                cluster.router.traces.record_decision(wall, traced, &decision, next);
         }
-        let is_of_batch = matches!(taken, Taken::Fast { .. } | Taken::Staged { .. });
+        let is_of_batch =
+            matches!(decision, PublishDecision::Fast { .. } | PublishDecision::Staged { .. });
         let mut effects = Effects::new();
-        stream.taken(taken, message.reply.as_ref(), cluster.domain(), &mut effects);
+        stream.add_effects(decision, message.reply.as_ref(), cluster.domain(), &mut effects);
         if let Some(trace) = trace {
-            self.tell_trace(cx, &trace);
+            self.publish_trace(cx, &trace);
         }
-        if goes_on {
-            self.run(cx, effects);
+        if proceeds {
+            self.execute(cx, effects);
             if is_of_batch && let Some(mut led) = self.streams.led(name) {
                 led.arm_batches(cx, &self.cluster);
             }

@@ -2,7 +2,7 @@
 //!
 //! A server is a state machine ([`Server::handle`]). Its parts are the router (`router`), the front end of
 //! the API (`front`), the streams and consumers that it hosts (`hosted`), and its disk. Each part changes
-//! only its own state and lists effects, which the server executes in order (`effects`).
+//! only its own state and lists effects, which the server executes in order (`execute`).
 
 mod advisory;
 mod answer;
@@ -12,22 +12,22 @@ mod cluster;
 mod config;
 mod consumers;
 mod disk;
-mod effects;
+mod execute;
 mod frame;
 mod front;
-mod group;
-mod groups;
 mod hosted;
 mod leadership;
 mod machine;
 mod messages;
 mod meta;
 mod note;
+mod raft_groups;
+mod raft_member;
 mod replicas;
 mod router;
 mod settings;
+mod shutdown;
 mod stimulus;
-mod stopping;
 #[cfg(test)]
 mod test_host;
 mod timer;
@@ -50,13 +50,13 @@ pub use config::{LeafRemote, ServerConfig};
 pub use frame::{
     Account, CLIENT_PORT, Frame, LEAF_PORT, LeafInfo, LeafOp, ROUTE_PORT, RaftFrame, RouteOp,
 };
-pub use group::{GroupEntry, GroupRaft, GroupState, META, Member};
 pub use hosted::{Damage, HostedConsumer, HostedSourcing, HostedStream, Record, Sourcings};
 pub use machine::Condition;
 pub use meta::{
     Assignment, ConsumerAssignment, Desired, MetaCommand, MetaState, Move, MoveStep, Requester,
 };
 pub use note::{ConsumerNote, Delivery, Note, Redelivery, Removal, SourcingNote};
+pub use raft_member::{GroupEntry, GroupRaft, GroupState, META, Member};
 pub use router::{ClientConn, Clients, DOMAIN_QUEUE, LeafView, Router, Traffic};
 pub use settings::{JetStreamSettings, ServerSettings};
 pub use stimulus::ServerStimulus;
@@ -74,9 +74,9 @@ pub struct Server {
     cluster: Cluster,
     /// The streams that have a replica on this server.
     streams: Streams,
-    memory: Memory,
+    deliveries: DeliveryQueue,
     /// True if it has lost its disk and has not learned the list of streams again yet.
-    relearns: bool,
+    is_recovering_meta: bool,
     /// True if the server has run before.
     booted: bool,
     disk: Disk,
@@ -85,7 +85,7 @@ pub struct Server {
 
 /// Messages on their way, which are lost when the process dies.
 #[derive(Debug, Clone, Default)]
-struct Memory {
+struct DeliveryQueue {
     /// Messages that streams and consumers led here get after a short delay.
     later: VecDeque<(Target, Message)>,
     /// The current depth of messages that cause each other and are handled at once.
@@ -98,8 +98,8 @@ impl Server {
         Self {
             cluster: Cluster::new(Arc::new(config)),
             streams: Streams::default(),
-            memory: Memory::default(),
-            relearns: false,
+            deliveries: DeliveryQueue::default(),
+            is_recovering_meta: false,
             booted: false,
             disk: Disk::default(),
             front: Front::default(),
@@ -126,7 +126,7 @@ impl Server {
 
     /// Handles the death of the process; `loss` says what is lost with it.
     pub fn crash(&mut self, now: Time, loss: Loss) {
-        self.memory = Memory::default();
+        self.deliveries = DeliveryQueue::default();
         self.cluster.router.crash();
         self.front = Front::default();
         let sync_interval = self.cluster.config.sync_interval();
@@ -145,7 +145,7 @@ impl Server {
             meta.timer = None;
             if lose_disk {
                 meta.raft.wipe(Time::ZERO);
-                self.relearns = true;
+                self.is_recovering_meta = true;
             }
         }
         self.streams.crash(&mut self.cluster);
@@ -165,10 +165,14 @@ impl Server {
                 self.change_interest(cx, changes);
             }
             ServerStimulus::Frame { conn, frame: Frame::Client(op) } => {
-                self.client_op(cx, conn, op)
+                self.handle_client_op(cx, conn, op)
             }
-            ServerStimulus::Frame { conn, frame: Frame::Route(op) } => self.route_op(cx, conn, op),
-            ServerStimulus::Frame { conn, frame: Frame::Leaf(op) } => self.leaf_op(cx, conn, op),
+            ServerStimulus::Frame { conn, frame: Frame::Route(op) } => {
+                self.handle_route_op(cx, conn, op)
+            }
+            ServerStimulus::Frame { conn, frame: Frame::Leaf(op) } => {
+                self.handle_leaf_op(cx, conn, op)
+            }
             ServerStimulus::Frame { frame: Frame::Server(_), .. } => {}
             ServerStimulus::Timer(timer) => self.timer(cx, timer),
             ServerStimulus::Stop => self.stop(cx),
@@ -182,9 +186,9 @@ impl Server {
             Timer::Raft(group) => self.group_timer(cx, &group),
             Timer::Expire(name) => self.with_stream(cx, &name, HostedStream::expire),
             Timer::Abandon(name) => self.with_stream(cx, &name, HostedStream::abandon_batches),
-            Timer::Direct(name) => {
-                self.with_stream(cx, &name, |stream, cx, _, effects| stream.look(cx, effects))
-            }
+            Timer::Direct(name) => self.with_stream(cx, &name, |stream, cx, _, effects| {
+                stream.check_caught_up(cx, effects)
+            }),
             Timer::Sourcing(name) => self.tick_sourcings(cx, &name),
             Timer::Ping(conn) => {
                 let changes = router.ping(cx, conn);
@@ -192,15 +196,15 @@ impl Server {
             }
             Timer::Dial(peer) => router.routes.dial(cx, peer),
             Timer::DialLeaf(remote) => router.dial_hub(cx, remote),
-            Timer::LeafLate(remote, conn) => router.leaf_late(cx, remote, conn),
+            Timer::LeafDialTimeout(remote, conn) => router.dial_timed_out(cx, remote, conn),
             Timer::Refuse(_)
             | Timer::RefuseOffline
             | Timer::Gather(_)
             | Timer::GatherConsumers(_)
             | Timer::Transfer(_) => self.with_front(cx, |front, server| front.timer(server, timer)),
             Timer::Later => {
-                if let Some((target, message)) = self.memory.later.pop_front() {
-                    self.deliver(cx, &target, &message);
+                if let Some((target, message)) = self.deliveries.later.pop_front() {
+                    self.deliver_now(cx, &target, &message);
                 }
             }
             Timer::Move => self.advance_moves(cx),

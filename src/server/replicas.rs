@@ -11,10 +11,10 @@ use crate::jetstream::consumer::same_filters;
 use crate::kernel::ProcId;
 use crate::nats::api::{ConsumerConfig, Retention, StreamConfig};
 
-use super::cluster::{Asset, Fate};
-use super::group::GroupCall;
-use super::hosted::{ConsumerId, Effect, Effects, Gone};
+use super::cluster::{Asset, ReconcileAction};
+use super::hosted::{ConsumerId, Effect, Effects, RemovalReason};
 use super::meta::{Assignment, Requester};
+use super::raft_member::GroupCall;
 use super::{ConsumerNote, Context, HostedConsumer, Note, Server};
 
 impl Server {
@@ -30,21 +30,27 @@ impl Server {
         let Some((created, peers, group)) = self.cluster.home_of(asset) else { return };
         let own = self.streams.group_of(asset);
         let action = match self.streams.created(asset) {
-            None => Fate::Stays,
-            Some(own_time) if own_time != created => Fate::Goes,
-            Some(_) => self.cluster.fate(peers, group, own),
+            None => ReconcileAction::Keep,
+            Some(own_time) if own_time != created => ReconcileAction::Remove,
+            Some(_) => self.cluster.reconcile_action(peers, group, own),
         };
         let (group, contacts) = (group.cloned(), peers.iter().map(|peer| peer.0).collect());
         match (action, asset) {
-            (Fate::Stays, _) => {}
-            (Fate::Goes, (stream, None)) => self.remove_stream(cx, stream, Gone::Moved),
-            (Fate::Goes, (stream, Some(name))) => {
-                self.remove_consumer(cx, &(Arc::clone(stream), Arc::clone(name)), Gone::Moved);
+            (ReconcileAction::Keep, _) => {}
+            (ReconcileAction::Remove, (stream, None)) => {
+                self.remove_stream(cx, stream, RemovalReason::Moved)
             }
-            (Fate::Founds(group), _) => {
+            (ReconcileAction::Remove, (stream, Some(name))) => {
+                self.remove_consumer(
+                    cx,
+                    &(Arc::clone(stream), Arc::clone(name)),
+                    RemovalReason::Moved,
+                );
+            }
+            (ReconcileAction::FoundGroup(group), _) => {
                 self.streams.found_group(cx, self.cluster.config.me, asset, group);
             }
-            (Fate::IsAlone, _) => {
+            (ReconcileAction::BecomeUnreplicated, _) => {
                 self.become_unreplicated(cx, asset);
                 return self.reconcile(cx, asset, preferred, created_for);
             }
@@ -150,7 +156,7 @@ impl Server {
     /// Ends the group of the only replica left, which leads from now on.
     fn become_unreplicated(&mut self, cx: &mut Context<'_>, asset: &Asset) {
         if let Some(group) = self.streams.group_name(asset) {
-            self.with_group(cx, &group, GroupCall::Conclude);
+            self.with_group(cx, &group, GroupCall::CommitAll);
         }
         self.streams.leave_group(cx, asset);
         match asset {
@@ -172,7 +178,7 @@ impl Server {
         let mut effects = Effects::new();
         stream.reconfigure(cx, &self.cluster, config, &mut effects);
         let subscriptions = stream.leading.then(|| stream.subscribe());
-        self.run(cx, effects);
+        self.execute(cx, effects);
         if let Some(changes) = subscriptions {
             if retentions == (Retention::Limits, Retention::Interest) {
                 self.with_led_stream(cx, name, |led, cx, cluster, effects| {
@@ -223,7 +229,7 @@ impl Server {
         effects.push(Effect::Outputs(id.clone(), out));
         let subscriptions = leading.then(|| local.hosted.subscribe(&self.cluster));
         self.caused_by(cx, note, |server, cx| {
-            server.run(cx, effects);
+            server.execute(cx, effects);
             if let Some(changes) = subscriptions {
                 server.change_interest(cx, changes);
                 server.notify_interest(cx, id);
@@ -237,32 +243,42 @@ impl Server {
     }
 
     /// Removes the replica of a stream, after those of its consumers.
-    pub(super) fn remove_stream(&mut self, cx: &mut Context<'_>, name: &Arc<str>, gone: Gone) {
+    pub(super) fn remove_stream(
+        &mut self,
+        cx: &mut Context<'_>,
+        name: &Arc<str>,
+        reason: RemovalReason,
+    ) {
         for id in self.streams.consumer_ids(name) {
-            self.remove_consumer(cx, &id, gone);
+            self.remove_consumer(cx, &id, reason);
         }
         let Some(mut hosted) = self.streams.remove(name) else { return };
         let mut effects = Effects::new();
-        hosted.end(cx, gone == Gone::Deleted, &mut effects);
-        self.run(cx, effects);
+        hosted.end(cx, reason == RemovalReason::Deleted, &mut effects);
+        self.execute(cx, effects);
         let stream = Arc::clone(name);
-        cx.note(match gone {
-            Gone::Deleted => Note::StreamDeleted { stream },
-            Gone::Moved => Note::CopyRemoved { stream },
+        cx.note(match reason {
+            RemovalReason::Deleted => Note::StreamDeleted { stream },
+            RemovalReason::Moved => Note::CopyRemoved { stream },
         });
     }
 
     /// Removes the replica of a consumer. One that is deleted answers its waiting requests first.
-    pub(super) fn remove_consumer(&mut self, cx: &mut Context<'_>, id: &ConsumerId, gone: Gone) {
-        if gone == Gone::Deleted {
+    pub(super) fn remove_consumer(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: &ConsumerId,
+        reason: RemovalReason,
+    ) {
+        if reason == RemovalReason::Deleted {
             self.call_consumer(cx, id, |consumer, cx| consumer.deleted(cx));
         }
         let Some(mut hosted) = self.streams.take_consumer(cx, id) else { return };
         let changes = hosted.unlead(cx);
         self.change_interest(cx, changes);
-        cx.note(hosted.note(match gone {
-            Gone::Deleted => ConsumerNote::Deleted,
-            Gone::Moved => ConsumerNote::CopyRemoved,
+        cx.note(hosted.note(match reason {
+            RemovalReason::Deleted => ConsumerNote::Deleted,
+            RemovalReason::Moved => ConsumerNote::CopyRemoved,
         }));
     }
 }

@@ -24,7 +24,7 @@ pub enum Timer {
     DialLeaf(usize),
     /// The timeout of a dial to a hub's server: the hub's index in the configuration, and the dialled
     /// connection.
-    LeafLate(usize, ConnId),
+    LeafDialTimeout(usize, ConnId),
     /// The error answer to an API request that no server could answer.
     Refuse(Subject),
     /// The timeout for other servers' responses about streams.
@@ -91,7 +91,7 @@ impl Fold for Timer {
                 digest.bytes(stream.as_bytes());
                 digest.bytes(consumer.as_bytes());
             }
-            Self::Ping(conn) | Self::LeafLate(_, conn) => digest.word(conn.0),
+            Self::Ping(conn) | Self::LeafDialTimeout(_, conn) => digest.word(conn.0),
             Self::Dial(peer) => digest.word(u64::from(peer.0)),
             Self::DialLeaf(remote) => digest.word(*remote as u64),
             Self::Gather(id) | Self::GatherConsumers(id) => digest.word(*id),

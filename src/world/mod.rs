@@ -222,7 +222,7 @@ impl Machine for World {
     fn idle_until(&mut self, at: Time) {
         self.sim.idle_until(at);
     }
-    fn apply(&mut self, input: &Input) {
+    fn apply_input(&mut self, input: &Input) {
         let before = self.position();
         // Inputs are checked before they get into a history; an invalid one does nothing.
         let _ = self.give(input);

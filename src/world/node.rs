@@ -2,7 +2,7 @@
 
 use crate::client::{self, Behaviour, Call, Client, ClientStimulus, Wire};
 use crate::kernel::{
-    Context, Digest, Fold, Loss, ProcState, Process, ProcessTypes, Stimulus, Time, Trap,
+    Context, Digest, Fold, Loss, OneShotFault, ProcState, Process, ProcessTypes, Stimulus, Time,
 };
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{self, Condition, Frame, Server, ServerStimulus};
@@ -115,22 +115,22 @@ impl ProcessTypes for Node {
     type Note = Note;
     type Input = NodeInput;
 
-    /// Returns whether a trap matches a frame. Traps are for acknowledgements that get lost, in either
+    /// Returns whether a one-shot fault matches a frame. One-shot faults are for acknowledgements that get lost, in either
     /// direction, for messages that an application publishes twice, and for those that a leader copies to its
     /// followers.
-    fn is_trapped_by(frame: &Frame, trap: Trap) -> bool {
+    fn is_hit_by(frame: &Frame, one_shot: OneShotFault) -> bool {
         let to_inbox = |subject: &str| subject.starts_with("_INBOX.");
-        match (trap, frame) {
-            (Trap::Lose, Frame::Client(ClientOp::Pub(message))) => {
+        match (one_shot, frame) {
+            (OneShotFault::Lose, Frame::Client(ClientOp::Pub(message))) => {
                 message.subject.starts_with("$JS.ACK.")
             }
-            (Trap::Lose, Frame::Server(ServerOp::Msg { message, .. })) => {
+            (OneShotFault::Lose, Frame::Server(ServerOp::Msg { message, .. })) => {
                 to_inbox(&message.subject) && message.payload.starts_with(br#"{"stream":"#)
             }
-            (Trap::Twice, Frame::Client(ClientOp::Pub(message))) => {
+            (OneShotFault::Twice, Frame::Client(ClientOp::Pub(message))) => {
                 !message.subject.starts_with("$JS.") && !to_inbox(&message.subject)
             }
-            (Trap::Crash, _) => frame.copied_subject().is_some(),
+            (OneShotFault::Crash, _) => frame.copied_subject().is_some(),
             _ => false,
         }
     }

@@ -19,8 +19,8 @@ fn a_lost_acknowledgement_leaves_the_publisher_in_doubt() {
     let outcome = cluster.client("app").publish_with(&[("Nats-Msg-Id", "1")]);
     assert!(matches!(outcome, Outcome::TimedOut { .. }), "{outcome:?}");
     assert_eq!(cluster.last_seqs("S"), [1], "it is stored");
-    let lost =
-        cluster.events(|kind| matches!(kind, EventKind::Dropped { reason: DropReason::Trap, .. }));
+    let lost = cluster
+        .events(|kind| matches!(kind, EventKind::Dropped { reason: DropReason::OneShotFault, .. }));
     assert_eq!(lost, 1);
     assert!(cluster.faults().is_empty());
     let outcome = cluster.client("app").publish_with(&[("Nats-Msg-Id", "1")]);

@@ -231,7 +231,7 @@ fn a_full_mirror_stops_and_goes_on_when_there_is_room() {
     cluster.pass(Span::secs(10));
     assert_eq!(cluster.state("M"), (3, 1, 3));
     assert_eq!(cluster.client("app").stream_info("M")["mirror"]["lag"], 0);
-    let refused = cluster.moments("M", |what| matches!(what, SourcingNote::NotTaken { .. }));
+    let refused = cluster.moments("M", |what| matches!(what, SourcingNote::NotAccepted { .. }));
     assert!((4..=8).contains(&refused.len()), "{refused:?}");
     cluster.client("app").api("STREAM.PURGE.M", "");
     cluster.pass(Span::secs(5));

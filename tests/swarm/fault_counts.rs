@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use windtunnel::kernel::{DropReason, EventId, EventKind, ProcId, Time, Trap};
+use windtunnel::kernel::{DropReason, EventId, EventKind, OneShotFault, ProcId, Time};
 use windtunnel::server::{self, Timer};
 use windtunnel::world::{Input, NodeTimer, Note, World};
 
@@ -78,11 +78,14 @@ impl FaultCounts {
         for event in trace.since(EventId(from)) {
             let cause = || event.cause.and_then(|cause| trace.get(cause)).map(|event| &event.kind);
             match &event.kind {
-                EventKind::Dropped { reason: DropReason::Trap, .. } => {
+                EventKind::Dropped { reason: DropReason::OneShotFault, .. } => {
                     self.add("acknowledgement lost");
                 }
                 EventKind::Sent { .. }
-                    if matches!(cause(), Some(EventKind::TrapSet { trap: Trap::Twice })) =>
+                    if matches!(
+                        cause(),
+                        Some(EventKind::OneShotSet { one_shot: OneShotFault::Twice })
+                    ) =>
                 {
                     self.add("message doubled");
                 }

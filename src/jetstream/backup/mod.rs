@@ -174,7 +174,7 @@ fn message(entry: &Entry<'_>) -> StoredMessage {
         .then(|| Headers::from_block(Bytes::copy_from_slice(entry.headers)));
     StoredMessage {
         seq: entry.seq,
-        at: world(entry.at),
+        at: virtual_time(entry.at),
         subject: entry.name.into(),
         headers,
         payload: Bytes::copy_from_slice(entry.payload),
@@ -189,6 +189,6 @@ fn unix(at: Time) -> i64 {
 }
 
 /// Converts nanoseconds since 1970 to virtual time; a time before the simulation began becomes its beginning.
-fn world(unix: i64) -> Time {
+fn virtual_time(unix: i64) -> Time {
     Time(u64::try_from(unix).unwrap_or(0).saturating_sub(Time::UNIX_NS))
 }

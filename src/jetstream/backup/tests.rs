@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::archive::{Entry, MAGIC, write_entry};
 use super::*;
-use crate::jetstream::consumer::{Pair, SavedPending, SavedState};
+use crate::jetstream::consumer::{SavedPending, SavedState, SequencePair};
 use crate::jetstream::stream::Stream;
 use crate::nats::api::{ConsumerConfig, Storage};
 
@@ -27,8 +27,8 @@ fn a_backup_of_the_real_server_is_read_whole() {
     let names: Vec<&str> = backup.consumers.iter().map(|c| c.config.name.as_str()).collect();
     assert_eq!(names, ["work", "fresh", "push"]);
     let SavedState { delivered, ack_floor, pending, redelivered } = &backup.consumers[0].state;
-    assert_eq!(*delivered, Pair { dseq: 9, sseq: 11 });
-    assert_eq!(*ack_floor, Pair { dseq: 2, sseq: 3 });
+    assert_eq!(*delivered, SequencePair { dseq: 9, sseq: 11 });
+    assert_eq!(*ack_floor, SequencePair { dseq: 2, sseq: 3 });
     assert_eq!(pending.keys().copied().collect::<Vec<_>>(), [4, 8, 9, 10, 11]);
     assert_eq!(redelivered.get(&8), Some(&1));
 }
@@ -158,7 +158,7 @@ proptest! {
             config: ConsumerConfig { name: "c".to_owned(), ..ConsumerConfig::default() },
             ..SavedConsumer::default()
         };
-        saved.state.delivered = Pair { dseq: 9, sseq: first + 4 };
+        saved.state.delivered = SequencePair { dseq: 9, sseq: first + 4 };
         for (seq, dseq) in out {
             saved.state.pending.insert(seq, SavedPending { dseq, unix_ns: dseq as i64 * 1_000 });
             saved.state.redelivered.insert(seq, dseq);

@@ -13,7 +13,7 @@ const MAX_NAME: usize = 255;
 
 /// The result of a request that passed all checks.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Admitted {
+pub enum Admission {
     /// A new consumer with this configuration. Without a name the server generates one, which is not written
     /// to the configuration.
     Create(ConsumerConfig),
@@ -23,7 +23,7 @@ pub enum Admitted {
 
 /// The stream and the consumers that a request is checked against.
 #[derive(Debug, Clone, Copy)]
-pub struct Surroundings<'a> {
+pub struct AdmissionContext<'a> {
     /// The stream.
     pub stream: &'a StreamConfig,
     /// The configuration of the consumer with that name, if it exists.
@@ -41,7 +41,7 @@ pub struct Surroundings<'a> {
 ///
 /// # Errors
 /// The first contradiction.
-pub fn agree(
+pub fn check_create_request(
     call: ConsumerCall<'_>,
     stream: &str,
     clustered: bool,
@@ -95,15 +95,15 @@ pub fn agree(
 /// The first error, in the order in which the real server checks.
 pub fn admit(
     request: ConsumerCreateRequest,
-    around: Surroundings<'_>,
-) -> Result<Admitted, ApiError> {
+    around: AdmissionContext<'_>,
+) -> Result<Admission, ApiError> {
     let ConsumerCreateRequest { mut config, action, pedantic, .. } = request;
-    let Surroundings { stream, existing, others, is_bound, max_consumers } = around;
+    let AdmissionContext { stream, existing, others, is_bound, max_consumers } = around;
     if let Some(existing) = existing {
         // Pausing has an endpoint of its own.
         config.pause_until.clone_from(&existing.pause_until);
     }
-    note_level(&mut config);
+    set_required_level(&mut config);
     fill_in(&mut config, stream, pedantic)?;
     check(&config, stream)?;
     if config.is_durable() {
@@ -117,7 +117,7 @@ pub fn admit(
             return Err(ApiError::WORK_QUEUE_NOT_UNIQUE);
         }
         check_update(existing, &config, is_bound)?;
-        return Ok(Admitted::Update(config));
+        return Ok(Admission::Update(config));
     }
     if action == ConsumerAction::Update {
         return Err(ApiError::CONSUMER_DOES_NOT_EXIST);
@@ -131,7 +131,7 @@ pub fn admit(
         check_work_queue(&config, others)?;
     }
     check_length(&config, stream)?;
-    Ok(Admitted::Create(config))
+    Ok(Admission::Create(config))
 }
 
 /// Checks that a work queue has only one consumer for every message.
@@ -223,7 +223,7 @@ fn is_same(a: &ConsumerConfig, b: &ConsumerConfig) -> bool {
 }
 
 /// Writes the required API level of a configuration to its metadata.
-fn note_level(config: &mut ConsumerConfig) {
+fn set_required_level(config: &mut ConsumerConfig) {
     let priority = config.priority_policy != PriorityPolicy::None
         || !config.priority_groups.is_empty()
         || config.priority_timeout > 0;
@@ -240,7 +240,7 @@ fn note_level(config: &mut ConsumerConfig) {
 pub fn with_pause(config: &ConsumerConfig, until: Option<&Moment>) -> ConsumerConfig {
     let mut config = config.clone();
     config.pause_until = until.map(Moment::utc);
-    note_level(&mut config);
+    set_required_level(&mut config);
     config
 }
 

@@ -3,7 +3,7 @@
 use crate::kernel::Time;
 use crate::nats::Subject;
 
-use super::sequence::Pair;
+use super::sequence::SequencePair;
 
 /// A change to a consumer's record. Every replica applies the same ones in the same order.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -64,9 +64,9 @@ pub enum ConsumerCommand {
     /// The stream was purged.
     Purged {
         /// The new last delivery.
-        delivered: Pair,
+        delivered: SequencePair,
         /// The new ack floor.
-        floor: Pair,
+        floor: SequencePair,
     },
     /// A pull request waits with the leader; a new leader will have to tell it that it is lost.
     PullWaits {

@@ -5,13 +5,13 @@ use crate::kernel::{Rng, Span, Time};
 use crate::nats::Subject;
 use crate::nats::api::{ConsumerAdvisory, StreamConfig};
 
-use super::output::{Happening, Output};
+use super::output::{ConsumerEvent, Output};
 
 /// The time that interest in other clusters may take to become known.
 const YOUNG: Span = Span::secs(2);
 
 /// The time, the stream, random numbers and interest; and the list of outputs.
-pub struct Cx<'a> {
+pub struct ConsumerContext<'a> {
     /// The virtual time.
     pub now: Time,
     /// The messages of its stream, on this server.
@@ -28,11 +28,11 @@ pub struct Cx<'a> {
     /// True if more events may follow at this time, so that deliveries for a new request wait until after
     /// them.
     pub more: bool,
-    /// The outputs, to be carried out in order.
+    /// The outputs, to be executed in order.
     pub out: &'a mut Vec<Output>,
 }
 
-impl Cx<'_> {
+impl ConsumerContext<'_> {
     /// Returns whether anybody subscribes to the reply subject of a pull request that came at `since`.
     pub(super) fn is_interested(&self, reply: &str, since: Time) -> bool {
         let young = self.linked && self.now.since(since) < YOUNG;
@@ -43,11 +43,11 @@ impl Cx<'_> {
         self.out.push(Output::Advise(advisory));
     }
 
-    pub(super) fn happened(&mut self, happening: Happening) {
-        self.out.push(Output::Happened(happening));
+    pub(super) fn report(&mut self, happening: ConsumerEvent) {
+        self.out.push(Output::Event(happening));
     }
 
     pub(super) fn forget_pull(&mut self, reply: &Subject) {
-        self.happened(Happening::PullForgotten { reply: reply.clone() });
+        self.report(ConsumerEvent::PullForgotten { reply: reply.clone() });
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::jetstream::store::{MessageStore, StoredMessage};
 use crate::nats::Subject;
 
-use super::sequence::Pair;
+use super::sequence::SequencePair;
 use super::start::{SkipList, Start};
 
 /// The position of a consumer's leader.
@@ -37,23 +37,26 @@ impl Cursor {
     /// Returns the cursor of a consumer that has not delivered anything.
     pub(super) fn at_start(start: Start) -> Self {
         let skip = start.skip.map(|list| (list, 0));
-        Self { skip, ..Self::after(Pair { dseq: 0, sseq: start.sseq.saturating_sub(1) }) }
+        Self { skip, ..Self::after(SequencePair { dseq: 0, sseq: start.sseq.saturating_sub(1) }) }
     }
 
     /// Returns a cursor that continues after a delivery.
-    pub(super) fn after(last: Pair) -> Self {
+    pub(super) fn after(last: SequencePair) -> Self {
         let (next_sseq, next_dseq) = (last.sseq.saturating_add(1), last.dseq.wrapping_add(1));
         Self { next_sseq, next_dseq, num_pending: 0, counted_to: 0, skip: None }
     }
 
     /// Returns the number of the next delivery, and the next sequence to look at.
-    pub(super) fn next(&self) -> Pair {
-        Pair { dseq: self.next_dseq, sseq: self.next_sseq }
+    pub(super) fn next(&self) -> SequencePair {
+        SequencePair { dseq: self.next_dseq, sseq: self.next_sseq }
     }
 
     /// Returns the last delivery.
-    pub(super) fn delivered(&self) -> Pair {
-        Pair { dseq: self.next_dseq.wrapping_sub(1), sseq: self.next_sseq.saturating_sub(1) }
+    pub(super) fn delivered(&self) -> SequencePair {
+        SequencePair {
+            dseq: self.next_dseq.wrapping_sub(1),
+            sseq: self.next_sseq.saturating_sub(1),
+        }
     }
 
     /// Returns the running count of the messages never delivered yet, which may be below zero.
@@ -109,7 +112,7 @@ impl Cursor {
     }
 
     /// Moves both numbers forward to at least these.
-    pub(super) fn raise_to(&mut self, next: Pair) {
+    pub(super) fn raise_to(&mut self, next: SequencePair) {
         self.next_sseq = self.next_sseq.max(next.sseq);
         self.next_dseq = self.next_dseq.max(next.dseq);
     }
@@ -165,7 +168,7 @@ mod tests {
 
     #[test]
     fn it_counts_each_message_ahead_of_it_once() {
-        let mut cursor = Cursor::after(Pair { dseq: 7, sseq: 3 });
+        let mut cursor = Cursor::after(SequencePair { dseq: 7, sseq: 3 });
         cursor.set_count(2, 5);
         assert_eq!([cursor.count_stored(5), cursor.count_stored(6)], [false, true]);
         cursor.uncount(3);

@@ -12,11 +12,15 @@ use crate::nats::{Headers, Subject};
 use super::leader::Leader;
 use super::status::status;
 use super::validate::is_group_name;
-use super::{Consumer, Cx};
+use super::{Consumer, ConsumerContext};
 
 impl Consumer {
     /// Lets the leader handle an event. Does nothing if another server leads.
-    fn with_leader(&mut self, cx: &mut Cx<'_>, handle: impl FnOnce(&mut Leader<'_, '_>)) {
+    fn with_leader(
+        &mut self,
+        cx: &mut ConsumerContext<'_>,
+        handle: impl FnOnce(&mut Leader<'_, '_>),
+    ) {
         if let Some(mut leader) = self.leader(cx) {
             handle(&mut leader);
         }
@@ -25,7 +29,7 @@ impl Consumer {
     /// Handles a pull request. Requests without a reply subject are to be ignored.
     pub fn pull(
         &mut self,
-        cx: &mut Cx<'_>,
+        cx: &mut ConsumerContext<'_>,
         reply: &Subject,
         headers: Option<&Headers>,
         body: &[u8],
@@ -34,40 +38,51 @@ impl Consumer {
     }
 
     /// Handles a message on an ack subject.
-    pub fn ack(&mut self, cx: &mut Cx<'_>, subject: &str, reply: Option<&Subject>, body: &[u8]) {
+    pub fn ack(
+        &mut self,
+        cx: &mut ConsumerContext<'_>,
+        subject: &str,
+        reply: Option<&Subject>,
+        body: &[u8],
+    ) {
         self.with_leader(cx, |leader| leader.ack(subject, reply, body));
     }
 
     /// Handles a flow control response.
-    pub fn flow_response(&mut self, cx: &mut Cx<'_>, subject: &str, headers: Option<&Headers>) {
+    pub fn flow_response(
+        &mut self,
+        cx: &mut ConsumerContext<'_>,
+        subject: &str,
+        headers: Option<&Headers>,
+    ) {
         self.with_leader(cx, |leader| leader.flow_response(subject, headers));
     }
 
     /// Sets whether a push consumer has a subscriber: a subscription on literally the deliver subject, in its
     /// deliver group if it has one, in no group otherwise.
-    pub fn interest_changed(&mut self, cx: &mut Cx<'_>, active: bool) {
+    pub fn interest_changed(&mut self, cx: &mut ConsumerContext<'_>, active: bool) {
         self.with_leader(cx, |leader| leader.interest_changed(active));
     }
 
     /// Handles a delivery without a receiver: it does not count, and is repeated.
-    pub fn not_delivered(&mut self, cx: &mut Cx<'_>, to: &Subject, sseq: u64) {
+    pub fn not_delivered(&mut self, cx: &mut ConsumerContext<'_>, to: &Subject, sseq: u64) {
         self.with_leader(cx, |leader| leader.not_delivered(to, sseq));
     }
 
     /// Handles a new message; it is in `cx.store` already.
-    pub fn stored(&mut self, cx: &mut Cx<'_>, message: &StoredMessage) {
+    pub fn stored(&mut self, cx: &mut ConsumerContext<'_>, message: &StoredMessage) {
         self.with_leader(cx, |leader| leader.stored(message));
     }
 
     /// Handles the removal of messages from the stream by anything but a purge; they are no longer in
     /// `cx.store`.
-    pub fn removed(&mut self, cx: &mut Cx<'_>, messages: &[Arc<StoredMessage>]) {
+    pub fn removed(&mut self, cx: &mut ConsumerContext<'_>, messages: &[Arc<StoredMessage>]) {
         self.with_leader(cx, |leader| leader.removed(messages));
     }
 
     /// Handles a purge of the stream: of all messages or, if the filter is not empty, of some or all on its
     /// subjects.
-    pub fn purged(&mut self, cx: &mut Cx<'_>, filter: &str) {
+    pub fn purged(&mut self, cx: &mut ConsumerContext<'_>, filter: &str) {
         self.with_leader(cx, |leader| leader.purged(filter));
     }
 
@@ -77,7 +92,7 @@ impl Consumer {
     }
 
     /// Does everything that is due.
-    pub fn tick(&mut self, cx: &mut Cx<'_>) {
+    pub fn tick(&mut self, cx: &mut ConsumerContext<'_>) {
         self.with_leader(cx, |leader| leader.tick());
     }
 
@@ -85,7 +100,7 @@ impl Consumer {
     ///
     /// # Errors
     /// An invalid name, or a group that the consumer does not have.
-    pub fn unpin(&mut self, cx: &mut Cx<'_>, group: &str) -> Result<(), ApiError> {
+    pub fn unpin(&mut self, cx: &mut ConsumerContext<'_>, group: &str) -> Result<(), ApiError> {
         if !is_group_name(group) {
             return Err(ApiError::INVALID_GROUP_NAME);
         }
@@ -104,7 +119,7 @@ impl Consumer {
     /// The reason why it may not be reset to there.
     pub fn reset(
         &mut self,
-        cx: &mut Cx<'_>,
+        cx: &mut ConsumerContext<'_>,
         sseq: u64,
         reply: Option<&Subject>,
     ) -> Result<(), ApiError> {
@@ -115,7 +130,7 @@ impl Consumer {
     /// Tells waiting pull requests that the leader's server shuts down. Returns whether there are any. A
     /// consumer configured with several replicas sends nothing, as on the real server: its next leader will
     /// tell them.
-    pub fn shut_down(&self, cx: &mut Cx<'_>) -> bool {
+    pub fn shut_down(&self, cx: &mut ConsumerContext<'_>) -> bool {
         if self.config().num_replicas > 1 {
             return false;
         }
@@ -126,7 +141,7 @@ impl Consumer {
     }
 
     /// Handles its deletion: answers the waiting pull requests. Only does something on the leader.
-    pub fn deleted(&mut self, cx: &mut Cx<'_>) {
+    pub fn deleted(&mut self, cx: &mut ConsumerContext<'_>) {
         let Some(lead) = self.lead.take() else { return };
         cx.advise(ConsumerAdvisory::Deleted);
         for request in lead.pulls().iter() {

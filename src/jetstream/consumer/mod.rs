@@ -6,7 +6,7 @@
 //! [`Consumer::lead`] and from then on passes every event on: pull requests, acknowledgements, flow control
 //! responses, changes of interest, messages stored in and removed from the stream, time
 //! ([`Consumer::next_deadline`], one timer for everything; [`Consumer::tick`] when it is due). Each call adds
-//! [`Output`]s to [`Cx::out`], to be carried out in order, and may change the next deadline.
+//! [`Output`]s to [`ConsumerContext::out`], to be executed in order, and may change the next deadline.
 //!
 //! # What is replicated
 //!
@@ -85,12 +85,14 @@ use leader::{Leader, LeaderState};
 use record::Record;
 use settings::Settings;
 
-pub use admit::{Admitted, Surroundings, admit, agree, with_pause, with_server};
+pub use admit::{
+    Admission, AdmissionContext, admit, check_create_request, with_pause, with_server,
+};
 pub use command::ConsumerCommand;
-pub use context::Cx;
-pub use output::{Happening, Output};
+pub use context::ConsumerContext;
+pub use output::{ConsumerEvent, Output};
 pub use saved::{SavedConsumer, SavedPending, SavedState};
-pub use sequence::Pair;
+pub use sequence::SequencePair;
 pub use settings::same_filters;
 pub use view::{PendingView, WaitingView};
 
@@ -139,7 +141,12 @@ impl Consumer {
     /// consumer, see [`Consumer::interest_changed`]. The host subscribes to [`Consumer::subscriptions`]
     /// first. Returns the info as it is before the first delivery, which is the response to the creation; the
     /// host adds `cluster`.
-    pub fn lead(&mut self, cx: &mut Cx<'_>, replicated: bool, active: bool) -> ConsumerInfo {
+    pub fn lead(
+        &mut self,
+        cx: &mut ConsumerContext<'_>,
+        replicated: bool,
+        active: bool,
+    ) -> ConsumerInfo {
         self.settings.set_threshold(cx.rng);
         let state = LeaderState::new(&self.settings, &self.record, cx, replicated, active);
         let state = self.lead.insert(Box::new(state));
@@ -152,7 +159,7 @@ impl Consumer {
     }
 
     /// Returns the leader, to handle an event; none if another server leads.
-    fn leader<'a, 'c>(&'a mut self, cx: &'a mut Cx<'c>) -> Option<Leader<'a, 'c>> {
+    fn leader<'a, 'c>(&'a mut self, cx: &'a mut ConsumerContext<'c>) -> Option<Leader<'a, 'c>> {
         let state = self.lead.as_mut()?;
         Some(Leader::new(&self.settings, &mut self.record, state, cx))
     }
@@ -170,7 +177,7 @@ impl Consumer {
     }
 
     /// Applies a committed command. Called on every replica.
-    pub fn apply(&mut self, cx: &mut Cx<'_>, command: &ConsumerCommand) {
+    pub fn apply(&mut self, cx: &mut ConsumerContext<'_>, command: &ConsumerCommand) {
         let Some(mut leader) = self.leader(cx) else {
             return self.record.apply(command, self.settings.config.ack_policy, cx.out);
         };
@@ -180,7 +187,11 @@ impl Consumer {
 
     /// Applies a new configuration, already checked; also a new `pause_until`. Called on every replica.
     /// Returns the info as it is before deliveries continue, which is the response to the update.
-    pub fn reconfigure(&mut self, cx: &mut Cx<'_>, config: Arc<ConsumerConfig>) -> ConsumerInfo {
+    pub fn reconfigure(
+        &mut self,
+        cx: &mut ConsumerContext<'_>,
+        config: Arc<ConsumerConfig>,
+    ) -> ConsumerInfo {
         let (old, threshold_changed) = self.settings.replace(config, cx.rng);
         match self.leader(cx) {
             Some(mut leader) => leader.reconfigure(&old, threshold_changed),
@@ -190,7 +201,7 @@ impl Consumer {
 
     /// Returns its info as in API responses. Drops pull requests that expired or have no subscriber any more.
     /// The host adds `cluster`.
-    pub fn info(&mut self, cx: &mut Cx<'_>) -> ConsumerInfo {
+    pub fn info(&mut self, cx: &mut ConsumerContext<'_>) -> ConsumerInfo {
         match self.leader(cx) {
             Some(mut leader) => leader.info(),
             None => self.settings.info(&self.record, cx.now),

@@ -1,6 +1,6 @@
 //! The actions that a consumer asks for, and the events that it reports.
 //!
-//! The host carries the outputs out in order.
+//! The host executes the outputs in order.
 
 use std::sync::Arc;
 
@@ -67,12 +67,12 @@ pub enum Output {
     /// The inactive threshold has passed: delete the consumer. Repeated until it is deleted.
     Inactive,
     /// An event for the trace.
-    Happened(Happening),
+    Event(ConsumerEvent),
 }
 
 /// An event inside a consumer that no other output reports.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Happening {
+pub enum ConsumerEvent {
     /// A pull request waits.
     PullQueued {
         /// Its reply subject.

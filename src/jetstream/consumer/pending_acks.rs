@@ -9,7 +9,7 @@ use crate::kernel::{Span, Time};
 use super::nanos::{after, nanos};
 use super::record::Record;
 use super::redelivery_queue::RedeliveryQueue;
-use super::sequence::{Pair, Pending, floor_after};
+use super::sequence::{Pending, SequencePair, floor_after};
 use super::settings::Settings;
 
 /// The delay of the timer, so that messages that were delivered together are checked together.
@@ -20,7 +20,7 @@ const SLACK: Span = Span::millis(1);
 #[derive(Debug, Clone, Default)]
 pub(super) struct PendingAcks {
     /// The ack floor. Unlike that of the record, it passes messages that were given up.
-    floor: Pair,
+    floor: SequencePair,
     pending: CowMap<u64, Pending>,
     /// The number of redeliveries, by sequence.
     redelivered: CowMap<u64, u64>,
@@ -32,7 +32,7 @@ pub(super) struct PendingAcks {
 impl PendingAcks {
     /// Returns the account of a consumer that starts at a sequence.
     pub(super) fn starting_at(sseq: u64) -> Self {
-        Self { floor: Pair { dseq: 0, sseq: sseq.saturating_sub(1) }, ..Self::default() }
+        Self { floor: SequencePair { dseq: 0, sseq: sseq.saturating_sub(1) }, ..Self::default() }
     }
 
     /// Returns an account that continues a record, in a stream that begins with `first`.
@@ -54,7 +54,7 @@ impl PendingAcks {
         *self = Self { check_at: self.check_at, ..Self::starting_at(sseq) };
     }
 
-    pub(super) fn floor(&self) -> Pair {
+    pub(super) fn floor(&self) -> SequencePair {
         self.floor
     }
 
@@ -93,7 +93,12 @@ impl PendingAcks {
     }
 
     /// Starts the ack wait of a delivered message.
-    pub(super) fn track(&mut self, settings: &Settings, now: Time, Pair { dseq, sseq }: Pair) {
+    pub(super) fn track(
+        &mut self,
+        settings: &Settings,
+        now: Time,
+        SequencePair { dseq, sseq }: SequencePair,
+    ) {
         // The number stays that of the first delivery.
         if !self.touch(sseq, nanos(now)) {
             self.pending.insert(sseq, Pending { dseq, at: nanos(now) });
@@ -106,7 +111,7 @@ impl PendingAcks {
     }
 
     /// Moves the ack floor to a delivery that needs no acknowledgement.
-    pub(super) fn pass(&mut self, delivery: Pair) {
+    pub(super) fn pass(&mut self, delivery: SequencePair) {
         self.floor = delivery;
     }
 
@@ -116,13 +121,13 @@ impl PendingAcks {
     }
 
     /// Acknowledges one message, and returns it if it was pending. `delivered`: the last delivery.
-    pub(super) fn ack(&mut self, sseq: u64, delivered: Pair) -> Option<Pending> {
+    pub(super) fn ack(&mut self, sseq: u64, delivered: SequencePair) -> Option<Pending> {
         self.forget(sseq);
         self.give_up(sseq, delivered)
     }
 
     /// Acknowledges everything up to a delivery. Returns false if that is not above the ack floor.
-    pub(super) fn ack_up_to(&mut self, last: Pair) -> bool {
+    pub(super) fn ack_up_to(&mut self, last: SequencePair) -> bool {
         if last.dseq <= self.floor.dseq || last.sseq <= self.floor.sseq {
             return false;
         }
@@ -136,9 +141,9 @@ impl PendingAcks {
     }
 
     /// Stops waiting for a message but keeps its count of redeliveries. Returns it if it was pending.
-    pub(super) fn give_up(&mut self, sseq: u64, delivered: Pair) -> Option<Pending> {
+    pub(super) fn give_up(&mut self, sseq: u64, delivered: SequencePair) -> Option<Pending> {
         let pending = self.pending.remove(&sseq)?;
-        let done = Pair { dseq: pending.dseq, sseq };
+        let done = SequencePair { dseq: pending.dseq, sseq };
         self.floor = floor_after(self.floor, done, delivered, &self.pending);
         Some(pending)
     }
@@ -246,7 +251,7 @@ impl PendingAcks {
 
     /// Ends a check: sets the timer for the next one or, if nothing is pending, moves the ack floor to the
     /// last delivery.
-    pub(super) fn end_check(&mut self, next: Time, delivered: Pair) {
+    pub(super) fn end_check(&mut self, next: Time, delivered: SequencePair) {
         self.check_at = (!self.pending.is_empty()).then_some(next);
         if self.pending.is_empty() {
             self.queue.clear();
@@ -268,22 +273,25 @@ impl PendingAcks {
         {
             self.pending.remove(&sseq);
             self.forget(sseq);
-            self.floor = Pair { dseq: self.floor.dseq.max(dseq), sseq: self.floor.sseq.max(sseq) };
+            self.floor =
+                SequencePair { dseq: self.floor.dseq.max(dseq), sseq: self.floor.sseq.max(sseq) };
         }
         self.pending.len() < before
     }
 
     /// Removes and returns the messages that a purge has taken: those before `first`, and the others for
     /// which `is_gone` holds.
-    pub(super) fn purge(&mut self, first: u64, is_gone: impl Fn(u64) -> bool) -> Vec<Pair> {
+    pub(super) fn purge(&mut self, first: u64, is_gone: impl Fn(u64) -> bool) -> Vec<SequencePair> {
         self.queue.clear();
         if self.floor.sseq >= first {
             return Vec::new();
         }
         self.floor.sseq = first.saturating_sub(1);
-        let all = self.pending.iter().map(|(&sseq, pending)| Pair { dseq: pending.dseq, sseq });
-        let gone: Vec<Pair> = all.filter(|one| one.sseq < first || is_gone(one.sseq)).collect();
-        for Pair { dseq, sseq } in &gone {
+        let all =
+            self.pending.iter().map(|(&sseq, pending)| SequencePair { dseq: pending.dseq, sseq });
+        let gone: Vec<SequencePair> =
+            all.filter(|one| one.sseq < first || is_gone(one.sseq)).collect();
+        for SequencePair { dseq, sseq } in &gone {
             self.floor.dseq = self.floor.dseq.max(*dseq);
             self.pending.remove(sseq);
             self.redelivered.remove(sseq);
@@ -292,7 +300,7 @@ impl PendingAcks {
     }
 
     /// Ends a purge: if nothing is pending, the ack floor moves to the last delivery.
-    pub(super) fn end_purge(&mut self, delivered: Pair) {
+    pub(super) fn end_purge(&mut self, delivered: SequencePair) {
         if self.pending.is_empty() {
             self.redelivered = CowMap::default();
             self.floor = delivered;
@@ -305,7 +313,7 @@ mod tests {
     use super::*;
     use crate::nats::api::ConsumerConfig;
 
-    const LAST: Pair = Pair { dseq: 3, sseq: 13 };
+    const LAST: SequencePair = SequencePair { dseq: 3, sseq: 13 };
 
     /// Returns an account with the messages 11 to 13, delivered a second apart, with an ack wait of 10 s.
     fn three_pending() -> (PendingAcks, Settings) {
@@ -313,7 +321,11 @@ mod tests {
         let settings = Settings::new("S".into(), "C".into(), config.into(), Time::ZERO);
         let mut acks = PendingAcks::starting_at(11);
         for dseq in 1..=3 {
-            acks.track(&settings, Time::ZERO + Span::secs(dseq), Pair { dseq, sseq: 10 + dseq });
+            acks.track(
+                &settings,
+                Time::ZERO + Span::secs(dseq),
+                SequencePair { dseq, sseq: 10 + dseq },
+            );
         }
         (acks, settings)
     }
@@ -323,10 +335,10 @@ mod tests {
         let (mut acks, _) = three_pending();
         assert!(acks.is_full(3) && !acks.is_full(4) && !acks.is_full(-1));
         acks.ack(12, LAST);
-        assert_eq!(acks.floor(), Pair { dseq: 0, sseq: 10 });
+        assert_eq!(acks.floor(), SequencePair { dseq: 0, sseq: 10 });
         acks.ack(11, LAST);
-        assert_eq!(acks.floor(), Pair { dseq: 2, sseq: 12 });
-        assert!(!acks.ack_up_to(Pair { dseq: 2, sseq: 12 }));
+        assert_eq!(acks.floor(), SequencePair { dseq: 2, sseq: 12 });
+        assert!(!acks.ack_up_to(SequencePair { dseq: 2, sseq: 12 }));
         assert!(acks.ack_up_to(LAST) && acks.pending().is_empty());
     }
 
@@ -348,7 +360,7 @@ mod tests {
     fn a_purge_moves_the_floor() {
         let (mut acks, _) = three_pending();
         let gone = acks.purge(12, |sseq| sseq == 13);
-        assert_eq!(gone, [Pair { dseq: 1, sseq: 11 }, LAST]);
-        assert_eq!((acks.floor(), acks.pending().len()), (Pair { dseq: 3, sseq: 11 }, 1));
+        assert_eq!(gone, [SequencePair { dseq: 1, sseq: 11 }, LAST]);
+        assert_eq!((acks.floor(), acks.pending().len()), (SequencePair { dseq: 3, sseq: 11 }, 1));
     }
 }

@@ -8,7 +8,7 @@ use crate::nats::api::{
 };
 use crate::nats::nuid;
 
-use super::context::Cx;
+use super::context::ConsumerContext;
 use super::nanos::after;
 
 /// The state of a consumer's priority group.
@@ -52,7 +52,7 @@ impl PriorityGroup {
     /// none is pinned.
     pub(super) fn check(
         &mut self,
-        cx: &mut Cx<'_>,
+        cx: &mut ConsumerContext<'_>,
         config: &ConsumerConfig,
         request: Option<&mut PriorityRequest>,
         backlog: Backlog,
@@ -79,7 +79,7 @@ impl PriorityGroup {
     /// Pins the client of a request, if it belongs to a group.
     fn pin(
         &mut self,
-        cx: &mut Cx<'_>,
+        cx: &mut ConsumerContext<'_>,
         config: &ConsumerConfig,
         request: Option<&mut PriorityRequest>,
     ) -> Eligibility {

@@ -11,7 +11,7 @@ use crate::nats::api::AckPolicy;
 
 use super::command::ConsumerCommand;
 use super::output::Output;
-use super::sequence::{Pair, Pending, floor_after};
+use super::sequence::{Pending, SequencePair, floor_after};
 
 /// The state that every replica of a consumer has.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -22,8 +22,8 @@ pub(super) struct Record {
     /// True if a leader has replicated the start of the consumer. The next leader would determine another one
     /// by now.
     begun: bool,
-    delivered: Pair,
-    floor: Pair,
+    delivered: SequencePair,
+    floor: SequencePair,
     pending: CowMap<u64, Pending>,
     /// The number of redeliveries, by sequence.
     redelivered: CowMap<u64, u64>,
@@ -36,19 +36,19 @@ pub(super) struct Record {
 impl Record {
     /// Returns the record of a consumer that continues where a backup ends.
     pub(super) fn restored(
-        delivered: Pair,
-        floor: Pair,
+        delivered: SequencePair,
+        floor: SequencePair,
         pending: CowMap<u64, Pending>,
         redelivered: CowMap<u64, u64>,
     ) -> Self {
         Self { started: true, delivered, floor, pending, redelivered, ..Self::default() }
     }
 
-    pub(super) fn delivered(&self) -> Pair {
+    pub(super) fn delivered(&self) -> SequencePair {
         self.delivered
     }
 
-    pub(super) fn floor(&self) -> Pair {
+    pub(super) fn floor(&self) -> SequencePair {
         self.floor
     }
 
@@ -85,7 +85,7 @@ impl Record {
 
     /// Returns whether it has any state. A consumer without one determines its start when it gets a leader.
     pub(super) fn has_state(&self) -> bool {
-        self.started || self.delivered != Pair::default()
+        self.started || self.delivered != SequencePair::default()
     }
 
     /// Applies a command.
@@ -112,7 +112,7 @@ impl Record {
             }
             ConsumerCommand::Delivered { dseq, sseq, deliveries, stored, at } => {
                 self.last_delivered = Some(*at);
-                let place = Pair { dseq: *dseq, sseq: *sseq };
+                let place = SequencePair { dseq: *dseq, sseq: *sseq };
                 self.delivered.dseq = self.delivered.dseq.max(place.dseq);
                 self.delivered.sseq = self.delivered.sseq.max(place.sseq);
                 if policy == AckPolicy::None {
@@ -141,7 +141,7 @@ impl Record {
             }
             ConsumerCommand::Acked { dseq, sseq, at, .. } => {
                 self.last_acked = Some(*at);
-                self.acked(Pair { dseq: *dseq, sseq: *sseq }, policy, out);
+                self.acked(SequencePair { dseq: *dseq, sseq: *sseq }, policy, out);
             }
             ConsumerCommand::Purged { delivered, floor } => {
                 // An older purge changes nothing.
@@ -169,7 +169,7 @@ impl Record {
             ConsumerCommand::Reset { sseq, .. } | ConsumerCommand::Restarted { sseq } => {
                 let last = sseq.saturating_sub(1);
                 let pulls = std::mem::take(&mut self.pulls);
-                let start = Pair { dseq: 0, sseq: last };
+                let start = SequencePair { dseq: 0, sseq: last };
                 let known = Self { started: self.started, begun: self.begun, ..Self::default() };
                 *self = Self { delivered: start, floor: start, pulls, ..known };
             }
@@ -177,7 +177,7 @@ impl Record {
     }
 
     /// Moves the ack floor to a purged message, if that is further on, without telling the stream.
-    pub(super) fn pass(&mut self, gone: Pair, at: Time) {
+    pub(super) fn pass(&mut self, gone: SequencePair, at: Time) {
         self.last_acked = Some(at);
         if gone.dseq > self.floor.dseq && gone.sseq > self.floor.sseq {
             self.floor = gone;
@@ -194,7 +194,7 @@ impl Record {
         }
     }
 
-    fn acked(&mut self, at: Pair, policy: AckPolicy, out: &mut Vec<Output>) {
+    fn acked(&mut self, at: SequencePair, policy: AckPolicy, out: &mut Vec<Output>) {
         if policy == AckPolicy::None {
             return;
         }
@@ -204,7 +204,7 @@ impl Record {
             out.push(Output::Released { first: at.sseq, last: at.sseq });
             // A purge may have put the floor above messages that are still pending: then it stays.
             if let Some(pending) = pending.filter(|pending| pending.dseq > self.floor.dseq) {
-                let first = Pair { dseq: pending.dseq, sseq: at.sseq };
+                let first = SequencePair { dseq: pending.dseq, sseq: at.sseq };
                 self.floor = floor_after(self.floor, first, self.delivered, &self.pending);
             }
             return;

@@ -11,7 +11,7 @@ use crate::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo, remove_versio
 
 use super::Consumer;
 use super::record::Record;
-use super::sequence::{Pair, Pending};
+use super::sequence::{Pending, SequencePair};
 use super::settings::Settings;
 
 /// A consumer in a backup.
@@ -27,9 +27,9 @@ pub struct SavedConsumer {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct SavedState {
     /// The last delivery.
-    pub delivered: Pair,
+    pub delivered: SequencePair,
     /// The ack floor: the last delivery up to which everything is acknowledged.
-    pub ack_floor: Pair,
+    pub ack_floor: SequencePair,
     /// The messages pending acknowledgement, by stream sequence.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[serde(serialize_with = "sorted_as_strings")]
@@ -68,8 +68,10 @@ impl SavedConsumer {
     /// Returns a consumer of which only its info is known. That does not list the pending messages: in this
     /// case the real server goes back to the ack floor, so that all of them are redelivered.
     pub fn of(info: &ConsumerInfo, last: u64) -> Self {
-        let at =
-            |info: &SequenceInfo| Pair { dseq: info.consumer_seq, sseq: info.stream_seq.min(last) };
+        let at = |info: &SequenceInfo| SequencePair {
+            dseq: info.consumer_seq,
+            sseq: info.stream_seq.min(last),
+        };
         let ack_floor = at(&info.ack_floor);
         let delivered = if info.num_ack_pending > 0 { ack_floor } else { at(&info.delivered) };
         let state = SavedState { delivered, ack_floor, ..SavedState::default() };
@@ -94,7 +96,7 @@ impl Consumer {
             config.inactive_threshold = 0;
         }
         let record = &self.record;
-        let limited = |pair: Pair| Pair { sseq: pair.sseq.min(last), ..pair };
+        let limited = |pair: SequencePair| SequencePair { sseq: pair.sseq.min(last), ..pair };
         let mut state = SavedState {
             delivered: limited(record.delivered()),
             ack_floor: limited(record.floor()),

@@ -9,7 +9,7 @@ use crate::nats::api::{SequenceInfo, Stamp};
 /// A position: the number of a delivery, and a sequence of the stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Pair {
+pub struct SequencePair {
     /// The number of the delivery.
     #[serde(rename = "consumer_seq")]
     pub dseq: u64,
@@ -18,7 +18,7 @@ pub struct Pair {
     pub sseq: u64,
 }
 
-impl Pair {
+impl SequencePair {
     /// Returns it as in a consumer's info, with the time at which it last moved.
     pub(super) fn info(self, last_active: Option<Time>) -> SequenceInfo {
         let last_active = last_active.map(Stamp::from);
@@ -41,11 +41,11 @@ pub(super) struct Pending {
 /// It is the last delivery when nothing is pending any more; it moves on from `done` if that is the next
 /// after the floor, up to the first message that is still pending; otherwise it stays.
 pub(super) fn floor_after(
-    floor: Pair,
-    done: Pair,
-    delivered: Pair,
+    floor: SequencePair,
+    done: SequencePair,
+    delivered: SequencePair,
     pending: &CowMap<u64, Pending>,
-) -> Pair {
+) -> SequencePair {
     if pending.is_empty() {
         return delivered;
     }
@@ -54,7 +54,7 @@ pub(super) fn floor_after(
     }
     match pending.iter_from(&done.sseq.saturating_add(1)).next() {
         Some((sseq, next)) if next.dseq > 0 => {
-            Pair { dseq: next.dseq - 1, sseq: sseq.saturating_sub(1) }
+            SequencePair { dseq: next.dseq - 1, sseq: sseq.saturating_sub(1) }
         }
         _ => done,
     }

@@ -3,7 +3,7 @@
 use crate::nats::{Headers, Subject};
 
 use super::output::Output;
-use super::sequence::Pair;
+use super::sequence::SequencePair;
 
 const NONE: [(&str, &str); 0] = [];
 
@@ -23,7 +23,11 @@ pub(super) fn unserved(to: &Subject, code: u16, text: &str, batch: i64, bytes: i
 
 /// Returns an idle heartbeat with the consumer's last delivery, and the reply subject of the flow control
 /// request that it waits for.
-pub(super) fn idle_heartbeat(to: &Subject, last: Pair, stalled: Option<&Subject>) -> Output {
+pub(super) fn idle_heartbeat(
+    to: &Subject,
+    last: SequencePair,
+    stalled: Option<&Subject>,
+) -> Output {
     let mut pairs = vec![
         ("Nats-Last-Consumer", last.dseq.to_string()),
         ("Nats-Last-Stream", last.sseq.to_string()),

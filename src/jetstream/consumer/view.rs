@@ -6,7 +6,7 @@ use crate::nats::{Subject, hash8};
 
 use super::Consumer;
 use super::pull_request::PullRequest;
-use super::sequence::Pair;
+use super::sequence::SequencePair;
 use super::settings::Settings;
 
 /// A waiting pull request.
@@ -101,12 +101,12 @@ impl Consumer {
     }
 
     /// Returns the ack floor, as reported to clients.
-    pub fn ack_floor(&self) -> Pair {
+    pub fn ack_floor(&self) -> SequencePair {
         self.record.floor()
     }
 
     /// Returns the last delivery, as reported to clients; the start if there was none.
-    pub fn delivered(&self) -> Pair {
+    pub fn delivered(&self) -> SequencePair {
         let record = &self.record;
         self.lead.as_ref().map_or(record.delivered(), |lead| lead.reported_delivery(record))
     }

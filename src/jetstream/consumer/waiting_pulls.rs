@@ -7,7 +7,7 @@ use crate::nats::Subject;
 use crate::nats::api::{ConsumerConfig, PriorityPolicy};
 
 use super::command::ConsumerCommand;
-use super::context::Cx;
+use super::context::ConsumerContext;
 use super::output::Output;
 use super::priority_group::{Backlog, Eligibility, PriorityGroup};
 use super::pull_request::PullRequest;
@@ -84,7 +84,7 @@ impl WaitingPulls {
     /// before it that have expired, are too small or have no subscriber.
     pub(super) fn choose(
         &mut self,
-        cx: &mut Cx<'_>,
+        cx: &mut ConsumerContext<'_>,
         config: &ConsumerConfig,
         replication: &mut Replication,
         group: &mut PriorityGroup,
@@ -127,7 +127,7 @@ impl WaitingPulls {
     /// Subtracts a message from a request, which waits again if it wants more.
     fn serve(
         &mut self,
-        cx: &mut Cx<'_>,
+        cx: &mut ConsumerContext<'_>,
         config: &ConsumerConfig,
         replication: &Replication,
         mut request: PullRequest,
@@ -156,7 +156,7 @@ impl WaitingPulls {
     /// Gives a request back a message that had no receiver, or drops it if that happened too often.
     pub(super) fn undo_delivery(
         &mut self,
-        cx: &mut Cx<'_>,
+        cx: &mut ConsumerContext<'_>,
         replication: &Replication,
         to: &Subject,
     ) {
@@ -177,7 +177,7 @@ impl WaitingPulls {
     /// without a subscriber; sends heartbeats. Returns the number of messages that the others wait for.
     pub(super) fn check(
         &mut self,
-        cx: &mut Cx<'_>,
+        cx: &mut ConsumerContext<'_>,
         replication: &mut Replication,
         end_of_stream: bool,
         heartbeat: impl Fn(&Subject) -> Output,
@@ -207,7 +207,7 @@ impl WaitingPulls {
 
 /// Returns whether a waiting request ended. Answers it, unless nobody would get the answer.
 fn has_ended(
-    cx: &mut Cx<'_>,
+    cx: &mut ConsumerContext<'_>,
     replication: &mut Replication,
     request: &PullRequest,
     end_of_stream: bool,
@@ -230,7 +230,12 @@ fn has_ended(
 
 /// Answers a request that ended for lack of time or messages. If some of its messages still wait to be
 /// committed, a timeout comes after them instead.
-fn time_out(cx: &mut Cx<'_>, replication: &mut Replication, request: &PullRequest, status: Output) {
+fn time_out(
+    cx: &mut ConsumerContext<'_>,
+    replication: &mut Replication,
+    request: &PullRequest,
+    status: Output,
+) {
     if !replication.holds(&request.reply) {
         cx.out.push(status);
     } else if request.batch > 0 || request.bytes > 0 {
@@ -239,7 +244,7 @@ fn time_out(cx: &mut Cx<'_>, replication: &mut Replication, request: &PullReques
 }
 
 /// Lets the other replicas know that a request ended.
-fn end(cx: &mut Cx<'_>, replication: &Replication, reply: &Subject) {
+fn end(cx: &mut ConsumerContext<'_>, replication: &Replication, reply: &Subject) {
     replication.propose(cx.out, || ConsumerCommand::PullEnded { reply: reply.clone() });
 }
 

@@ -10,7 +10,7 @@ use super::message::LogEntry;
 impl<E> Log<E> {
     /// Returns whether an entry was applied before the log was cut short. In later terms, there can be other
     /// entries under the same indexes.
-    pub(super) const fn has_done(&self, entry: &LogEntry<E>) -> bool {
+    pub(super) const fn was_applied(&self, entry: &LogEntry<E>) -> bool {
         entry.index <= self.done.index && entry.term <= self.done.term
     }
 }
@@ -46,7 +46,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Goes back to an earlier state of the owner, in which only the entries up to `index` are applied. Call
     /// [`Raft::restart`] afterwards.
-    pub fn go_back_to(&mut self, index: u64) {
+    pub fn roll_back_to(&mut self, index: u64) {
         self.disk.log.done = Position::default();
         self.volatile.applied = self.volatile.applied.min(index);
         self.volatile.commit = self.volatile.applied;

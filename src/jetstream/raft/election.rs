@@ -7,7 +7,7 @@
 use crate::kernel::Time;
 
 use super::log::Position;
-use super::member::{Leader, Raft, Received, State, Vote};
+use super::member::{Envelope, Leader, Raft, State, Vote};
 use super::progress::quorum;
 use super::replication::NotLeader;
 use super::{ElectionBias, Entry, Message, Output, PeerId, Progress, Timing};
@@ -31,7 +31,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     pub(super) fn campaign(&mut self, now: Time, out: &mut Vec<Output<E, S>>) {
         if matches!(self.volatile.state, State::Candidate { .. }) {
-            self.say_quorum_lost(now, out);
+            self.report_quorum_lost(now, out);
         }
         self.set_leader(None, out);
         self.disk.term += 1;
@@ -57,11 +57,11 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     pub(super) fn on_vote_request(
         &mut self,
-        received: Received,
+        received: Envelope,
         last: Position,
         out: &mut Vec<Output<E, S>>,
     ) {
-        let Received { now, from, term } = received;
+        let Envelope { now, from, term } = received;
         if term > self.disk.term {
             self.adopt_term(received, None, out);
         }
@@ -83,12 +83,12 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     pub(super) fn on_vote_response(
         &mut self,
-        received: Received,
+        received: Envelope,
         granted: bool,
         empty: bool,
         out: &mut Vec<Output<E, S>>,
     ) {
-        let Received { now, from, term } = received;
+        let Envelope { now, from, term } = received;
         if term > self.disk.term {
             self.adopt_term(received, None, out);
         } else if term == self.disk.term
@@ -174,11 +174,11 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     /// Becomes a follower in a higher term.
     pub(super) fn adopt_term(
         &mut self,
-        received: Received,
+        received: Envelope,
         leader: Option<PeerId>,
         out: &mut Vec<Output<E, S>>,
     ) {
-        let Received { now, term, .. } = received;
+        let Envelope { now, term, .. } = received;
         // Before the term changes, because the output contains the old one.
         self.resign("saw a higher term", out);
         self.disk.term = term;
@@ -237,7 +237,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Reports that a candidate has no quorum, but not at every attempt.
-    fn say_quorum_lost(&mut self, now: Time, out: &mut Vec<Output<E, S>>) {
+    fn report_quorum_lost(&mut self, now: Time, out: &mut Vec<Output<E, S>>) {
         let again = self.timing.lost_quorum_again;
         if !self.has_quorum(now)
             && self.volatile.quorum_lost_said.is_none_or(|said| now.since(said) > again)

@@ -47,7 +47,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Returns the only member of a new group for existing state: `state` precedes its log. It need not wait
     /// for an election timeout: [`Raft::lead_alone`].
-    pub fn take_up(config: Config, rng: Rng, now: Time, state: S) -> Self {
+    pub fn with_state(config: Config, rng: Rng, now: Time, state: S) -> Self {
         let mut raft = Self::new(config, rng, now);
         raft.begin_after(state);
         raft
@@ -70,7 +70,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Ends the group of this only member: commits everything in its log.
-    pub fn conclude(&mut self, out: &mut Vec<Output<E, S>>) {
+    pub fn commit_all(&mut self, out: &mut Vec<Output<E, S>>) {
         if self.is_alone() {
             self.commit_up_to(self.disk.log.last().index, out);
         }
@@ -177,7 +177,7 @@ impl Volatile {
             leader: None,
             // Applied entries were committed. The leader will report how many more were.
             commit: applied,
-            told_commit: 0,
+            leader_commit: 0,
             applied,
             election,
             transfer_asked: false,

@@ -50,7 +50,7 @@ pub(super) struct Volatile {
     pub leader: Option<PeerId>,
     pub commit: u64,
     /// The highest commit index that a leader has reported since the start of the process.
-    pub told_commit: u64,
+    pub leader_commit: u64,
     pub applied: u64,
     /// The time at which a follower or candidate campaigns.
     pub election: Time,
@@ -99,7 +99,7 @@ pub(super) struct Leader {
 
 /// The metadata of a message: the time of its arrival, its sender, and the sender's term.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Received {
+pub(super) struct Envelope {
     pub now: Time,
     pub from: PeerId,
     pub term: u64,
@@ -135,7 +135,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             None if leads => {}
             None => return,
         }
-        let received = Received { now, from, term: message.term() };
+        let received = Envelope { now, from, term: message.term() };
         match message {
             Message::VoteRequest { last_term, last_index, .. } => {
                 let last = Position { term: last_term, index: last_index };
@@ -185,7 +185,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
 impl<E, S> Raft<E, S> {
     /// Notes that another member announced its stop: leadership is not transferred to it.
-    pub fn say_left(&mut self, peer: PeerId) {
+    pub fn mark_stopped(&mut self, peer: PeerId) {
         if let Some(progress) = self.progress_mut(peer) {
             progress.has_left = true;
         }

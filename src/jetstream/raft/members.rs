@@ -27,7 +27,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             return;
         }
         self.disk.contacts = contacts;
-        self.meet();
+        self.sync_progress();
         if let State::Leader(leader) = &mut self.volatile.state {
             // A new server gets time to start, and learns at once what it lacks.
             leader.heartbeat = now + self.timing.heartbeat;
@@ -37,12 +37,12 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Tells contacts that were never heard from where the log ends: they may have started by now.
-    pub fn greet(&self, out: &mut Vec<Output<E, S>>) {
+    pub fn probe_contacts(&self, out: &mut Vec<Output<E, S>>) {
         if self.is_leader() {
             let unheard = |progress: &&Progress| progress.last_heard.is_none();
             let peers: Vec<PeerId> =
                 self.volatile.progress.iter().filter(unheard).map(|other| other.peer).collect();
-            peers.into_iter().for_each(|peer| self.beat(peer, out));
+            peers.into_iter().for_each(|peer| self.send_heartbeat_to(peer, out));
         }
     }
 
@@ -86,7 +86,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     pub(super) fn adopt_peers(&mut self, peers: &[PeerId], out: &mut Vec<Output<E, S>>) {
         if *self.disk.peers != *peers {
             self.disk.peers = peers.into();
-            self.meet();
+            self.sync_progress();
             out.push(Output::MembersChanged { peers: Arc::clone(&self.disk.peers) });
         }
     }
@@ -113,7 +113,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Keeps progress for exactly the other members and contacts.
-    fn meet(&mut self) {
+    fn sync_progress(&mut self) {
         let next_index = self.disk.log.last().index + 1;
         let known = std::mem::take(&mut self.volatile.progress);
         self.volatile.progress = others(self.id, &self.disk.peers, &self.disk.contacts)

@@ -21,7 +21,7 @@
 
 mod damage;
 mod election;
-mod following;
+mod follower;
 mod lifecycle;
 mod log;
 mod member;

@@ -11,7 +11,7 @@ use thiserror::Error;
 use crate::kernel::Time;
 
 use super::log::Position;
-use super::member::{Raft, Received, State};
+use super::member::{Envelope, Raft, State};
 use super::message::{Entries, LogEntry};
 use super::progress::{CatchUp, quorum_index};
 use super::{Entry, Message, Output, PeerId};
@@ -104,7 +104,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Sends a heartbeat to one of them.
-    pub(super) fn beat(&self, to: PeerId, out: &mut Vec<Output<E, S>>) {
+    pub(super) fn send_heartbeat_to(&self, to: PeerId, out: &mut Vec<Output<E, S>>) {
         let message = self.append_message(self.disk.log.last(), Entries::default());
         self.send(to, message, out);
     }
@@ -121,7 +121,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     pub(super) fn on_append_response(
         &mut self,
-        received: Received,
+        received: Envelope,
         index: u64,
         success: bool,
         out: &mut Vec<Output<E, S>>,
@@ -139,8 +139,8 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         }
     }
 
-    fn on_accepted(&mut self, received: Received, index: u64, out: &mut Vec<Output<E, S>>) {
-        let Received { now, from, .. } = received;
+    fn on_accepted(&mut self, received: Envelope, index: u64, out: &mut Vec<Output<E, S>>) {
+        let Envelope { now, from, .. } = received;
         let last_index = self.disk.log.last().index;
         let index = index.min(last_index);
         let Some(progress) = self.progress_mut(from) else { return };
@@ -160,8 +160,8 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Handles a follower's report that it lacks the entries after `index`, or has other ones there.
-    fn on_missing(&mut self, received: Received, index: u64, out: &mut Vec<Output<E, S>>) {
-        let Received { now, from, .. } = received;
+    fn on_missing(&mut self, received: Envelope, index: u64, out: &mut Vec<Output<E, S>>) {
+        let Envelope { now, from, .. } = received;
         let last_index = self.disk.log.last().index;
         let index = index.min(last_index);
         let stalled = self.timing.stalled;
@@ -238,7 +238,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             let Some(entry) = self.disk.log.get(self.volatile.applied + 1) else { return };
             self.volatile.applied = entry.index;
             if let Entry::Normal(data) = &entry.data
-                && !self.disk.log.has_done(entry)
+                && !self.disk.log.was_applied(entry)
             {
                 let (index, term, entry) = (entry.index, entry.term, data.clone());
                 out.push(Output::Apply { index, term, entry });

@@ -7,9 +7,9 @@
 //! catches up after an outage. None of this is stored: a new leader knows from its store where to continue
 //! (`Stream::mirror_start`).
 
-mod ask;
 mod name;
 mod receive;
+mod request;
 #[cfg(test)]
 mod tests;
 
@@ -20,9 +20,9 @@ use crate::nats::Subject;
 use crate::nats::api::{ApiError, SourceInfo, StreamSource};
 use crate::nats::transform::Transform;
 
-pub use ask::{Answered, Start};
 pub use name::{Owner, Position, origin_id, position_of, source_id};
 pub use receive::{Incoming, Received};
+pub use request::{ResponseOutcome, Start};
 
 /// The shortest time between two requests for a consumer.
 const THROTTLE: Span = Span::secs(2);
@@ -113,9 +113,9 @@ pub struct Sourcing {
     /// The hash of the origin's creation time, as it reports it.
     identity: Arc<str>,
     /// True if the origin is not the same stream as before: earlier messages do not count.
-    anew: bool,
+    is_recreated: bool,
     /// True if the consumer was created while it was requested: the next attempt follows at once.
-    kicked: bool,
+    retries_at_once: bool,
 }
 
 impl Sourcing {
@@ -157,8 +157,8 @@ impl Sourcing {
             heard_at: None,
             error: None,
             identity: "".into(),
-            anew: false,
-            kicked: false,
+            is_recreated: false,
+            retries_at_once: false,
         }
     }
 
@@ -213,8 +213,8 @@ impl Sourcing {
         self.fails
     }
     /// Returns whether the origin is not the same stream as before, and nothing was accepted from it yet.
-    pub fn is_anew(&self) -> bool {
-        self.anew
+    pub fn is_origin_recreated(&self) -> bool {
+        self.is_recreated
     }
 
     /// Returns its state for stream info. `seq`: the origin's last message in the stream, reported for
@@ -251,7 +251,7 @@ impl Sourcing {
         match &mut self.phase {
             Phase::Waiting { .. } => Tick::Ask,
             Phase::Asking { .. } => {
-                self.fails = if self.kicked { 0 } else { self.fails + 1 };
+                self.fails = if self.retries_at_once { 0 } else { self.fails + 1 };
                 self.wait(now, rng);
                 Tick::NoAnswer
             }
@@ -278,7 +278,7 @@ impl Sourcing {
 
     /// Requests a consumer as soon as possible because a connection to the origin was restored, if it only
     /// waits for time or its consumer may be gone. Returns whether it will.
-    pub fn kick(&mut self, now: Time, rng: &mut Rng) -> bool {
+    pub fn retry_soon(&mut self, now: Time, rng: &mut Rng) -> bool {
         let waits = match &self.phase {
             Phase::Waiting { .. } => true,
             Phase::Asking { .. } => false,
@@ -292,13 +292,13 @@ impl Sourcing {
     }
 
     /// Handles the news that the configured consumer was created, or has another leader.
-    pub fn consumer_made(&mut self, now: Time, rng: &mut Rng) {
+    pub fn consumer_created(&mut self, now: Time, rng: &mut Rng) {
         match self.phase {
             Phase::Waiting { .. } => {
                 self.fails = 0;
                 self.wait(now, rng);
             }
-            Phase::Asking { .. } => self.kicked = true,
+            Phase::Asking { .. } => self.retries_at_once = true,
             Phase::Following { .. } => {}
         }
     }

@@ -17,7 +17,7 @@ pub enum Received {
     /// Messages are missing: the consumer must be replaced.
     Lost,
     /// A message must be stored.
-    Take(Incoming),
+    Accept(Incoming),
 }
 
 /// A message of the origin, ready to be stored.
@@ -49,7 +49,7 @@ impl Sourcing {
         }
         self.heard_at = Some(now);
         if let Some(reply) = &message.reply {
-            return Received::Flow(self.go_on(reply));
+            return Received::Flow(self.flow_response(reply));
         }
         let last = message.header("Nats-Last-Consumer").and_then(|last| last.parse::<u64>().ok());
         if last.is_some_and(|last| last > 0 && last != self.dseq) {
@@ -64,14 +64,14 @@ impl Sourcing {
 
     /// Returns the flow control response. For a consumer that expects acknowledgements it has the last stored
     /// message.
-    fn go_on(&self, to: &Subject) -> Message {
-        let go_on = Message::new(to.clone(), "");
+    fn flow_response(&self, to: &Subject) -> Message {
+        let flow_response = Message::new(to.clone(), "");
         if !self.acknowledges() {
-            return go_on;
+            return flow_response;
         }
         let (seq, dseq) = (self.seq.to_string(), self.dseq.to_string());
         let pairs = [("Nats-Last-Stream", seq), ("Nats-Last-Consumer", dseq)];
-        go_on.with_headers(Headers::new(pairs))
+        flow_response.with_headers(Headers::new(pairs))
     }
 
     fn delivered(&mut self, delivery: &Delivery, message: &Message, rng: &mut Rng) -> Received {
@@ -96,17 +96,17 @@ impl Sourcing {
         }
         self.dseq = dseq;
         self.seq = seq;
-        self.anew = false;
+        self.is_recreated = false;
         self.behind = pending;
         self.lag = pending.saturating_sub(1);
         let message = self.incoming(seq, message, rng);
-        Received::Take(Incoming { seq, at: delivery.stored, message })
+        Received::Accept(Incoming { seq, at: delivery.stored, message })
     }
 
     /// Handles a message that could not be stored: it counts as not accepted, and is delivered again by
     /// another consumer. The real server does so for sources. There, a full mirror with one replica loses it,
     /// and gives the next one its sequence: that is not done here.
-    pub fn not_taken(&mut self, seq: u64) {
+    pub fn reject(&mut self, seq: u64) {
         self.seq = self.seq.min(seq.saturating_sub(1));
     }
 

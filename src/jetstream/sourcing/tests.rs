@@ -56,7 +56,7 @@ fn taken(kind: Kind, seed: u64) -> Option<(Vec<u64>, Vec<u64>)> {
         let after = taken.last().copied().unwrap_or(0);
         let asked = sourcing.ask(now, Start::Seq(after + 1), &mut rng);
         let (answer, mut deliveries) = origin.consumer(&asked, after);
-        sourcing.answered(now, &answer, &mut rng);
+        sourcing.handle_response(now, &answer, &mut rng);
         let count = deliveries.len();
         // At most one message is lost, repeated or late, so that all arrive in the end.
         let at = rng.below(deliveries.len().max(1) as u64) as usize;
@@ -70,7 +70,7 @@ fn taken(kind: Kind, seed: u64) -> Option<(Vec<u64>, Vec<u64>)> {
         let mut lost = false;
         for message in &deliveries {
             match sourcing.receive(now, message, &mut rng) {
-                Received::Take(incoming) => taken.push(incoming.seq),
+                Received::Accept(incoming) => taken.push(incoming.seq),
                 Received::Lost => {
                     lost = true;
                     break;
@@ -111,12 +111,12 @@ fn deliveries_of_an_earlier_consumer_are_not_heard() {
     let mut origin = Origin { seqs: vec![1, 2], consumers: 0 };
     let asked = sourcing.ask(Time::ZERO, Start::All, &mut rng);
     let (answer, old) = origin.consumer(&asked, 0);
-    sourcing.answered(Time::ZERO, &answer, &mut rng);
+    sourcing.handle_response(Time::ZERO, &answer, &mut rng);
     sourcing.retry(Time::ZERO, &mut rng);
     let asked = sourcing.ask(Time::ZERO, Start::All, &mut rng);
     let (answer, new) = origin.consumer(&asked, 0);
     assert_eq!(sourcing.receive(Time::ZERO, &old[0], &mut rng), Received::Nothing);
-    sourcing.answered(Time::ZERO, &answer, &mut rng);
+    sourcing.handle_response(Time::ZERO, &answer, &mut rng);
     assert_eq!(sourcing.receive(Time::ZERO, &old[0], &mut rng), Received::Nothing);
-    assert!(matches!(sourcing.receive(Time::ZERO, &new[0], &mut rng), Received::Take(_)));
+    assert!(matches!(sourcing.receive(Time::ZERO, &new[0], &mut rng), Received::Accept(_)));
 }

@@ -40,7 +40,7 @@ impl MessageStore {
     }
 
     /// Notes how many bytes were lost when the server started.
-    pub(crate) fn note_lost(&mut self, bytes: Option<u64>) {
+    pub(crate) fn record_lost(&mut self, bytes: Option<u64>) {
         self.lost = bytes.map(|bytes| LostData { msgs: None, bytes });
     }
 }

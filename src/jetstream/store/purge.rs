@@ -9,13 +9,13 @@ impl MessageStore {
     /// Purges, and returns the removed messages in order.
     pub fn purge(&mut self, request: &PurgeRequest) -> Vec<Arc<StoredMessage>> {
         let PurgeRequest { seq, keep, filter } = request;
-        let doomed = self.doomed(*seq, *keep, filter);
-        let removed = doomed.iter().filter_map(|seq| self.get(*seq).map(Arc::clone)).collect();
+        let to_purge = self.to_purge(*seq, *keep, filter);
+        let removed = to_purge.iter().filter_map(|seq| self.get(*seq).map(Arc::clone)).collect();
         let everything = *seq == 0 && *keep == 0 && is_all(filter);
-        if everything || (!doomed.is_empty() && doomed.len() as u64 == self.len()) {
+        if everything || (!to_purge.is_empty() && to_purge.len() as u64 == self.len()) {
             self.clear();
         } else {
-            for seq in &doomed {
+            for seq in &to_purge {
                 self.remove(*seq);
             }
         }
@@ -25,19 +25,19 @@ impl MessageStore {
         removed
     }
 
-    fn doomed(&self, seq: u64, keep: u64, filter: &str) -> Vec<u64> {
+    fn to_purge(&self, seq: u64, keep: u64, filter: &str) -> Vec<u64> {
         if seq == 1 {
             return Vec::new();
         }
         let below = if seq == 0 { u64::MAX } else { seq };
-        let mut doomed: Vec<u64> = if is_all(filter) {
+        let mut to_purge: Vec<u64> = if is_all(filter) {
             self.iter_from(0).map(|m| m.seq).take_while(|seq| *seq < below).collect()
         } else {
             self.sequences(filter, below)
         };
         let spared = usize::try_from(keep).unwrap_or(usize::MAX);
-        doomed.truncate(doomed.len().saturating_sub(spared));
-        doomed
+        to_purge.truncate(to_purge.len().saturating_sub(spared));
+        to_purge
     }
 
     /// Returns the sequences below `below` of messages that match a pattern, in order.

@@ -41,14 +41,14 @@ impl Model {
         let last = self.slots.len() as u64;
         let all = filter.is_empty() || filter == ">";
         let fits = |subject: &str| all || matches(filter, subject);
-        let mut doomed: Vec<u64> =
+        let mut to_purge: Vec<u64> =
             self.live().filter(|(_, subject)| fits(subject)).map(|(seq, _)| seq).collect();
         if *seq > 0 {
-            doomed.retain(|s| s < seq);
+            to_purge.retain(|s| s < seq);
         } else if *keep > 0 {
-            doomed.truncate(doomed.len().saturating_sub(*keep as usize));
+            to_purge.truncate(to_purge.len().saturating_sub(*keep as usize));
         }
-        for seq in &doomed {
+        for seq in &to_purge {
             self.remove(*seq);
         }
         if all && *seq == 0 && *keep == 0 {
@@ -57,7 +57,7 @@ impl Model {
         if all && *seq > last + 1 {
             self.slots.resize(*seq as usize - 1, None);
         }
-        doomed
+        to_purge
     }
 }
 

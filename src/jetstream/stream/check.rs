@@ -9,15 +9,15 @@ use crate::nats::{Message, Subject};
 
 use super::Stream;
 use super::counter::Total;
-use super::known::Known;
+use super::headers::KnownHeaders;
 use super::leader::Inflight;
 
 /// A message to be checked.
-pub(super) struct Trial<'a> {
+pub(super) struct Candidate<'a> {
     pub(super) stream: &'a Stream,
     /// The message, with its transformed subject.
     pub(super) message: &'a Message,
-    pub(super) known: Known<'a>,
+    pub(super) known: KnownHeaders<'a>,
     pub(super) now: Time,
     pub(super) inflight: &'a Inflight,
     /// The subjects of the previous messages of its batch.
@@ -40,7 +40,7 @@ pub(super) enum Verdict {
     Duplicate(u64),
 }
 
-impl Trial<'_> {
+impl Candidate<'_> {
     /// Checks in the order of a stream with one replica.
     pub(super) fn alone(&self) -> Result<Verdict, ApiError> {
         self.not_sealed()?;

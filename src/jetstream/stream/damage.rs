@@ -36,11 +36,11 @@ impl Stream {
         let state = StreamState { first_seq, last_seq: last, ..StreamState::default() };
         let backup = Backup { state, messages, ..Backup::default() };
         *self = Self::restored(self.config.clone(), self.created, &backup);
-        self.store.note_lost(Some(bytes.saturating_sub(self.store.bytes())));
+        self.store.record_lost(Some(bytes.saturating_sub(self.store.bytes())));
     }
 
     /// Forgets what was lost at an earlier start.
     pub fn forget_lost(&mut self) {
-        self.store.note_lost(None);
+        self.store.record_lost(None);
     }
 }

@@ -53,7 +53,7 @@ impl DirectReply {
 }
 
 /// The messages for one request, and the number of all that match.
-struct Found<'a> {
+struct Matches<'a> {
     messages: Vec<&'a Arc<StoredMessage>>,
     /// The number of all that match, including these.
     total: u64,
@@ -134,7 +134,7 @@ impl Stream {
             next = found;
             messages.push(next);
         }
-        self.direct_many(request, &Found { messages, total }, &[])
+        self.direct_many(request, &Matches { messages, total }, &[])
     }
 
     fn direct_multi(&self, request: &DirectGetRequest) -> Vec<DirectReply> {
@@ -162,14 +162,14 @@ impl Stream {
         }
         let extra = [("Nats-UpTo-Sequence", up_to.to_string())];
         let request = DirectGetRequest { no_hdr: false, ..request.clone() };
-        self.direct_many(&request, &Found { messages, total }, &extra)
+        self.direct_many(&request, &Matches { messages, total }, &extra)
     }
 
     /// Returns messages one after the other, followed by the end-of-batch status.
     fn direct_many(
         &self,
         request: &DirectGetRequest,
-        found: &Found<'_>,
+        found: &Matches<'_>,
         extra: &[(&str, String)],
     ) -> Vec<DirectReply> {
         let max_bytes =

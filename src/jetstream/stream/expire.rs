@@ -13,7 +13,7 @@ use super::{Publication, Removed, Stream, StreamCommand};
 
 /// The effects of the passing of time.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Due {
+pub struct Expired {
     /// Messages that were too old and are removed: every replica does this by its own clock.
     pub gone: Removed,
     /// Commands for the leader to propose: delete markers that replace the last message of their subject, and
@@ -44,8 +44,8 @@ impl Stream {
 
     /// Removes everything that is due now, or returns the commands for the leader to propose. `wanted`
     /// returns whether a consumer is interested in a subject.
-    pub fn due(&mut self, now: Time, leads: bool, wanted: &dyn Fn(&str) -> bool) -> Due {
-        let mut due = Due::default();
+    pub fn due(&mut self, now: Time, leads: bool, wanted: &dyn Fn(&str) -> bool) -> Expired {
+        let mut due = Expired::default();
         if !self.has_delete_markers() {
             due.gone = self.remove_too_old(now);
         } else if leads {
@@ -60,14 +60,14 @@ impl Stream {
 
     fn remove_too_old(&mut self, now: Time) -> Removed {
         let mut gone = Vec::new();
-        while let Some(seq) = self.one_too_old(now) {
+        while let Some(seq) = self.remove_oldest_expired(now) {
             gone.extend(self.store.remove(seq));
         }
         gone.sort_by_key(|message| message.seq);
         gone
     }
 
-    fn one_too_old(&self, now: Time) -> Option<u64> {
+    fn remove_oldest_expired(&self, now: Time) -> Option<u64> {
         let by_own_ttl = self.store.ttls().next().filter(|(end, _)| *end <= now);
         let by_age = || self.oldest_that_ages().filter(|(_, end)| *end <= now);
         by_own_ttl.map(|(_, seq)| seq).or_else(|| by_age().map(|(message, _)| message.seq))

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use crate::nats::{Message, Subject};
 
-use super::batch::Batches;
+use super::atomic_batch::Batches;
 use super::counter::Total;
-use super::fast::FastBatches;
+use super::fast_batch::FastBatches;
 use super::{Stream, StreamCommand};
 
 /// The state that only the leader of a stream has.

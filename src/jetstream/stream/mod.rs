@@ -3,23 +3,23 @@
 //! Every replica applies the same commands in the same order, with the same result. Decisions of the leader
 //! are made before it proposes a command ([`Stream::take`]).
 
-mod arrive;
-mod batch;
+mod atomic_batch;
 mod check;
-mod copies;
 mod counter;
 mod damage;
 mod dedupe;
 mod direct;
 mod expire;
-mod fast;
-mod known;
+mod fast_batch;
+mod headers;
 mod leader;
-mod reads;
+mod msg_get;
+mod publish;
 mod republish;
 mod restore;
 mod rules;
 mod schedule;
+mod sourced;
 mod store;
 mod ttl;
 mod update;
@@ -42,16 +42,16 @@ use crate::nats::{Message, Subject};
 use dedupe::Dedupe;
 use schedule::Schedules;
 
-pub use arrive::{Arrival, Taken};
-pub use batch::Abandoned;
+pub use atomic_batch::Abandoned;
 pub use direct::DirectReply;
-pub use expire::Due;
-pub use fast::{Told, is_fast};
+pub use expire::Expired;
+pub use fast_batch::{FastReplies, is_fast};
 pub use leader::Leader;
+pub use publish::{Arrival, PublishDecision};
 pub use store::ROLLUP;
 pub use update::{check_consumer_limits, check_update};
 pub use validate::{Limits, normalise};
-pub use validate_sources::{Known, check_filters};
+pub use validate_sources::{ConfigLookup, check_filters};
 
 /// A command that changes a stream after its creation.
 #[derive(Debug, Clone, PartialEq, Eq)]

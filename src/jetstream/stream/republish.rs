@@ -13,7 +13,7 @@ use super::Stream;
 
 impl Stream {
     /// Returns the last sequence on a subject, if the next message will be republished with it.
-    pub(super) fn last_to_tell(&self, subject: &Subject) -> Option<u64> {
+    pub(super) fn last_seq_to_republish(&self, subject: &Subject) -> Option<u64> {
         self.republish.as_ref()?;
         Some(self.store.last_of(subject).map_or(0, |message| message.seq))
     }

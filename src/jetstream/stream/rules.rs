@@ -4,7 +4,7 @@ use crate::nats::api::{ApiError, Discard, limit};
 use crate::nats::{Headers, Message};
 
 use super::Stream;
-use super::check::Trial;
+use super::check::Candidate;
 use super::counter::Total;
 use super::ttl;
 
@@ -32,7 +32,7 @@ impl Stream {
     }
 }
 
-impl Trial<'_> {
+impl Candidate<'_> {
     pub(super) fn not_sealed(&self) -> Result<(), ApiError> {
         if self.stream.config.sealed { Err(ApiError::STREAM_SEALED) } else { Ok(()) }
     }

@@ -21,7 +21,7 @@ impl Stream {
 
     /// Stores a message that was checked.
     pub(super) fn store_message(&mut self, publication: &Publication) -> Applied {
-        self.note_position(publication.message.headers.as_ref());
+        self.record_position(publication.message.headers.as_ref());
         self.store_under(publication, self.store.next_seq())
     }
 
@@ -44,7 +44,7 @@ impl Stream {
             ttl: ttl::of(headers.as_ref(), &self.config),
             headers,
         };
-        let last_of_subject = self.last_to_tell(&message.subject);
+        let last_of_subject = self.last_seq_to_republish(&message.subject);
         let Some(stored) = self.store.store(stored) else {
             return Applied::Refused(ApiError::store_failed("sequence mismatch"));
         };

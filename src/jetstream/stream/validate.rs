@@ -8,7 +8,7 @@ use crate::nats::api::{
 use crate::nats::subject::{is_subset, is_valid_pattern, overlaps};
 use crate::nats::transform::Transform;
 
-use super::validate_sources::{Known, check_mirror, check_origins, check_sources};
+use super::validate_sources::{ConfigLookup, check_mirror, check_origins, check_sources};
 
 const MAX_NAME: usize = 255;
 const MAX_DESCRIPTION: usize = 4096;
@@ -35,7 +35,7 @@ pub struct Limits {
 pub fn normalise(
     request: CreateRequest,
     limits: Limits,
-    known: Known<'_>,
+    known: ConfigLookup<'_>,
 ) -> Result<StreamConfig, ApiError> {
     let wrong = |why: &str| Err(ApiError::invalid_config(why));
     let CreateRequest { mut config, pedantic } = request;

@@ -11,11 +11,14 @@ use crate::nats::transform::Transform;
 use super::validate::is_stream_name;
 
 /// Returns the configuration of a stream that this cluster knows, by name.
-pub type Known<'a> = &'a dyn Fn(&str) -> Option<Arc<StreamConfig>>;
+pub type ConfigLookup<'a> = &'a dyn Fn(&str) -> Option<Arc<StreamConfig>>;
 
 /// Checks a configuration against those of the known origins, and copies settings that a mirror takes from
 /// its origin.
-pub(super) fn check_origins(config: &mut StreamConfig, known: Known<'_>) -> Result<(), ApiError> {
+pub(super) fn check_origins(
+    config: &mut StreamConfig,
+    known: ConfigLookup<'_>,
+) -> Result<(), ApiError> {
     let smaller = |own: i32, origin: i32| own > 0 && origin > 0 && own < origin;
     if let Some(origin) = config.mirror.as_ref().and_then(|mirror| here(mirror, known)) {
         if smaller(config.max_msg_size, origin.max_msg_size) {
@@ -33,13 +36,13 @@ pub(super) fn check_origins(config: &mut StreamConfig, known: Known<'_>) -> Resu
     Ok(())
 }
 
-fn here(source: &StreamSource, known: Known<'_>) -> Option<Arc<StreamConfig>> {
+fn here(source: &StreamSource, known: ConfigLookup<'_>) -> Option<Arc<StreamConfig>> {
     known(&source.name).filter(|_| source.external.is_none())
 }
 
 /// Returns whether messages of a stream would return to it through mirrors and sources. A source that closes
 /// the cycle only counts if the subjects it lets through are also subjects of its stream.
-fn is_own_origin(config: &StreamConfig, known: Known<'_>) -> bool {
+fn is_own_origin(config: &StreamConfig, known: ConfigLookup<'_>) -> bool {
     let (mut seen, mut open) = (BTreeSet::new(), vec![Arc::new(config.clone())]);
     while let Some(stream) = open.pop() {
         let all = stream.mirror.iter().chain(&stream.sources);

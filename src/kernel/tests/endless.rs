@@ -16,7 +16,7 @@ impl ProcessTypes for Echo {
     type Note = u64;
     type Input = u64;
 
-    fn is_trapped_by(_: &u64, _: Trap) -> bool {
+    fn is_hit_by(_: &u64, _: OneShotFault) -> bool {
         false
     }
 

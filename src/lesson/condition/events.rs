@@ -144,8 +144,8 @@ fn name(event: &Event) -> Option<&'static str> {
             server::Note::Consumer { what, .. } => return consumer_name(what),
             server::Note::Sourcing { what, .. } => match what {
                 SourcingNote::Following { .. } => "follows",
-                SourcingNote::Taken { .. } => "copied",
-                SourcingNote::NotTaken { .. } => "not-copied",
+                SourcingNote::Accepted { .. } => "copied",
+                SourcingNote::NotAccepted { .. } => "not-copied",
                 SourcingNote::Stalled | SourcingNote::NoAnswer => "silent",
                 _ => return None,
             },

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use crate::jetstream::api::ConsumerCall;
-use crate::jetstream::consumer::{Admitted, Surroundings, admit, agree, with_pause};
+use crate::jetstream::consumer::{
+    Admission, AdmissionContext, admit, check_create_request, with_pause,
+};
 use crate::kernel::{ProcId, Rng};
 use crate::nats::api::response::NAMES_LIMIT;
 use crate::nats::api::{
@@ -11,7 +13,7 @@ use crate::nats::api::{
     PauseRequest, UnpinRequest,
 };
 use crate::server::answer::page;
-use crate::server::cluster::Place;
+use crate::server::cluster::Placement;
 use crate::server::hosted::{ConsumerId, Effect, Effects, HostedConsumer, has_subscribers};
 use crate::server::meta::{Assignment, ConsumerAssignment, MetaCommand};
 
@@ -55,7 +57,7 @@ impl Call<'_> {
                 let (now, id) = (self.now, (stream, name));
                 let command =
                     self.cluster.move_consumer_away(now, rng, id, self.body, keeps_state)?;
-                Ok(vec![Effect::Propose(command), self.done()])
+                Ok(vec![Effect::ProposeMeta(command), self.done()])
             }
             ConsumerCall::Reset(_) => Ok(Effects::new()),
         };
@@ -93,7 +95,7 @@ impl Call<'_> {
     fn create_consumer(&self, rng: &mut Rng, stream: &str, call: ConsumerCall<'_>) -> Result {
         let mut request = ConsumerCreateRequest::decode(self.body)?;
         let clustered = self.cluster.config.is_clustered();
-        let name = agree(call, stream, clustered, &mut request)?;
+        let name = check_create_request(call, stream, clustered, &mut request)?;
         let assignment = self.assignment(stream)?;
         if request.config.direct && request.config.sourcing {
             return self.create_sourcing(rng, stream, &name, request);
@@ -105,7 +107,7 @@ impl Call<'_> {
         };
         let others = assignment.consumers.iter().filter(|(other, _)| ***other != *name);
         let others: Vec<&ConsumerConfig> = others.map(|(_, known)| &*known.config).collect();
-        let around = Surroundings {
+        let around = AdmissionContext {
             stream: &assignment.config,
             existing: existing.map(|existing| &**existing),
             others: &others,
@@ -114,16 +116,16 @@ impl Call<'_> {
         };
         let requester = self.requester.clone();
         let command = match admit(request, around)? {
-            Admitted::Create(config) => {
+            Admission::Create(config) => {
                 let name = if name.is_empty() { rng.base62(NAME) } else { name };
                 let (stream, consumer) = (stream.into(), name.into());
                 let (assignment, preferred) = self.place_consumer(rng, config, assignment)?;
                 MetaCommand::CreateConsumer { stream, consumer, assignment, preferred, requester }
             }
-            Admitted::Update(_) if self.cluster.is_consumer_offline(stream, &name, self.now) => {
+            Admission::Update(_) if self.cluster.is_consumer_offline(stream, &name, self.now) => {
                 return Err(ApiError::CONSUMER_OFFLINE);
             }
-            Admitted::Update(config) => {
+            Admission::Update(config) => {
                 let moved =
                     self.cluster.move_of_consumer(self.now, rng, assignment, &name, &config);
                 let (stream, consumer, config) = (stream.into(), name.into(), config.into());
@@ -131,7 +133,7 @@ impl Call<'_> {
                 MetaCommand::UpdateConsumer { stream, consumer, config, moved, pause, requester }
             }
         };
-        Ok(vec![Effect::Propose(command)])
+        Ok(vec![Effect::ProposeMeta(command)])
     }
 
     /// Returns a new consumer with its servers, and its preferred first leader.
@@ -142,7 +144,7 @@ impl Call<'_> {
         stream: &Assignment,
     ) -> Result<(ConsumerAssignment, ProcId)> {
         let place = self.cluster.place_consumer(self.now, rng, &config, stream)?;
-        let Place { peers, group, preferred } = place;
+        let Placement { peers, group, preferred } = place;
         let (config, created) = (Arc::new(config), self.now);
         Ok((ConsumerAssignment { config, created, peers, group, desired: None }, preferred))
     }
@@ -156,7 +158,7 @@ impl Call<'_> {
         self.known_consumer(stream, name)?;
         let ((stream, consumer), requester) = (id, Some(self.requester.clone()));
         let command = MetaCommand::DeleteConsumer { stream, consumer, requester };
-        Ok(vec![Effect::Propose(command)])
+        Ok(vec![Effect::ProposeMeta(command)])
     }
 
     fn pause_consumer(&self, stream: &str, name: &str) -> Result {
@@ -170,6 +172,6 @@ impl Call<'_> {
             pause: true,
             requester: self.requester.clone(),
         };
-        Ok(vec![Effect::Propose(command)])
+        Ok(vec![Effect::ProposeMeta(command)])
     }
 }

@@ -28,7 +28,7 @@ use super::{Call, Outcome, Result};
 /// An answer that is being gathered.
 #[derive(Debug, Clone)]
 pub(in crate::server) struct Gather {
-    what: What,
+    what: GatherKind,
     pub(in crate::server) requester: Requester,
     missing: BTreeSet<Arc<str>>,
     streams: BTreeMap<Arc<str>, StreamInfo>,
@@ -38,7 +38,7 @@ pub(in crate::server) struct Gather {
 }
 
 #[derive(Debug, Clone)]
-enum What {
+enum GatherKind {
     Account,
     /// A page of the list of streams: their total number, and the offset.
     Streams(u64, u64),
@@ -51,7 +51,7 @@ enum What {
 
 impl Call<'_> {
     pub(super) fn account_info(&self) -> Outcome {
-        self.gather_streams(What::Account, self.cluster.assignments.names_matching(""))
+        self.gather_streams(GatherKind::Account, self.cluster.assignments.names_matching(""))
     }
 
     pub(super) fn stream_list(&self) -> Result<Outcome> {
@@ -59,7 +59,7 @@ impl Call<'_> {
         let names = self.cluster.assignments.names_matching(&request.subject);
         let total = names.len() as u64;
         let (page, offset) = page(names, request.offset, LIST_LIMIT);
-        Ok(self.gather_streams(What::Streams(total, offset), page))
+        Ok(self.gather_streams(GatherKind::Streams(total, offset), page))
     }
 
     pub(super) fn consumer_list(&self, stream: &str) -> Result<Outcome> {
@@ -67,8 +67,11 @@ impl Call<'_> {
         let names: Vec<_> = self.assignment(stream)?.listed_consumers().cloned().collect();
         let total = names.len() as u64;
         let (page, offset) = page(names, request.offset, LIST_LIMIT);
-        let gather =
-            self.gather_consumers(What::Consumers(stream.into(), total, offset), stream, page);
+        let gather = self.gather_consumers(
+            GatherKind::Consumers(stream.into(), total, offset),
+            stream,
+            page,
+        );
         Ok(self.complete(gather))
     }
 
@@ -82,7 +85,7 @@ impl Call<'_> {
         let last = hosted.stream.store().last_seq();
         if self.cluster.config.is_clustered() && !request.no_consumers {
             let names = self.assignment(name)?.listed_consumers().cloned().collect();
-            let what = What::Snapshot(name.into(), Bytes::copy_from_slice(self.body));
+            let what = GatherKind::Snapshot(name.into(), Bytes::copy_from_slice(self.body));
             let gather = self.gather_consumers(what, name, names);
             return Ok(match gather.missing.is_empty() {
                 true => Outcome::Send(gather.saved(last)),
@@ -94,7 +97,7 @@ impl Call<'_> {
         Ok(Outcome::Send(saved.collect()))
     }
 
-    fn begin(&self, what: What) -> Gather {
+    fn begin(&self, what: GatherKind) -> Gather {
         let (missing, streams, consumers) = (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
         let (requester, offline) = (self.requester.clone(), Default::default());
         Gather { what, requester, missing, streams, consumers, offline }
@@ -110,9 +113,9 @@ impl Call<'_> {
     }
 
     /// Collects what this server knows about these streams.
-    fn gather_streams(&self, what: What, names: Vec<Arc<str>>) -> Outcome {
+    fn gather_streams(&self, what: GatherKind, names: Vec<Arc<str>>) -> Outcome {
         // Every replica knows what the account needs, and the answer does not wait for offline servers.
-        let account = matches!(what, What::Account);
+        let account = matches!(what, GatherKind::Account);
         let (now, router) = (self.now, &self.cluster.router);
         let mut gather = self.begin(what);
         for name in names {
@@ -134,8 +137,8 @@ impl Call<'_> {
     }
 
     /// Collects what this server knows about these consumers.
-    fn gather_consumers(&self, what: What, stream: &str, names: Vec<Arc<str>>) -> Gather {
-        let lists = matches!(what, What::Consumers(..));
+    fn gather_consumers(&self, what: GatherKind, stream: &str, names: Vec<Arc<str>>) -> Gather {
+        let lists = matches!(what, GatherKind::Consumers(..));
         let mut gather = self.begin(what);
         for name in names {
             let known = self.cluster.assignments.consumer(stream, &name).filter(|known| {
@@ -163,8 +166,8 @@ impl Gather {
         id: u64,
     ) -> (Vec<(ProcId, Message)>, Timer) {
         let (of_consumers, timer) = match &self.what {
-            What::Account | What::Streams(..) => (None, Timer::Gather(id)),
-            What::Consumers(stream, ..) | What::Snapshot(stream, _) => {
+            GatherKind::Account | GatherKind::Streams(..) => (None, Timer::Gather(id)),
+            GatherKind::Consumers(stream, ..) | GatherKind::Snapshot(stream, _) => {
                 (Some(stream), Timer::GatherConsumers(id))
             }
         };
@@ -193,13 +196,13 @@ impl Gather {
     /// Handles another server's response. Returns whether it was the last one.
     pub(in crate::server) fn take(&mut self, response: &[u8]) -> bool {
         let name: Arc<str> = match self.what {
-            What::Account | What::Streams(..) => {
+            GatherKind::Account | GatherKind::Streams(..) => {
                 let Ok(info) = serde_json::from_slice::<StreamInfo>(response) else { return false };
                 let name: Arc<str> = info.config.name.as_str().into();
                 self.streams.insert(Arc::clone(&name), info);
                 name
             }
-            What::Consumers(..) | What::Snapshot(..) => {
+            GatherKind::Consumers(..) | GatherKind::Snapshot(..) => {
                 let Ok(info) = serde_json::from_slice::<ConsumerInfo>(response) else {
                     return false;
                 };
@@ -215,7 +218,7 @@ impl Gather {
     /// Returns the stream to send and the request for that, if this is all the information for a backup.
     pub(in crate::server) fn snapshot(&self) -> Option<(Arc<str>, Bytes)> {
         match &self.what {
-            What::Snapshot(stream, body) if self.missing.is_empty() => {
+            GatherKind::Snapshot(stream, body) if self.missing.is_empty() => {
                 Some((Arc::clone(stream), body.clone()))
             }
             _ => None,
@@ -232,8 +235,8 @@ impl Gather {
         let missing = self.offline.0.iter().chain(self.missing.iter());
         let missing: Vec<String> = missing.map(ToString::to_string).collect();
         match self.what {
-            What::Account => answer(Endpoint::AccountInfo, self.account(cluster, stats)),
-            What::Streams(total, offset) => {
+            GatherKind::Account => answer(Endpoint::AccountInfo, self.account(cluster, stats)),
+            GatherKind::Streams(total, offset) => {
                 let streams = self.streams.into_values().map(|mut info| {
                     remove_version(&mut Arc::make_mut(&mut info.config).metadata);
                     info.cluster = info.cluster.filter(|_| cluster.config.is_clustered());
@@ -243,7 +246,7 @@ impl Gather {
                 let list = List { total, offset, limit, streams, missing, ..List::default() };
                 answer(Endpoint::StreamList, list)
             }
-            What::Consumers(stream, total, offset) => {
+            GatherKind::Consumers(stream, total, offset) => {
                 // The real server sorts them by names that it leaves out.
                 let consumers = self.offline.1.into_iter().chain(self.consumers.into_values());
                 let consumers = consumers.map(|mut info| {
@@ -255,7 +258,7 @@ impl Gather {
                 let list = ConsumerList { total, offset, limit, consumers, missing, ..rest };
                 answer(Endpoint::Consumer { stream: &stream, call: ConsumerCall::List }, list)
             }
-            What::Snapshot(stream, _) => {
+            GatherKind::Snapshot(stream, _) => {
                 let name = missing.first().map_or("", String::as_str);
                 let why = format!("could not get the state of consumer \"{name}\"");
                 refusal(Endpoint::StreamSnapshot(&stream), ApiError::snapshot_failed(why))

@@ -25,7 +25,7 @@ use super::hosted::{Effect, Effects, HostedStream, Streams};
 use super::meta::Requester;
 
 pub(super) use gather::{Gather, info_response};
-pub(super) use responsible::{Responsible, check_body};
+pub(super) use responsible::{Responder, check_body};
 
 type Result<T = Effects> = std::result::Result<T, ApiError>;
 
@@ -77,11 +77,11 @@ impl Call<'_> {
             }
             Endpoint::StreamPeerRemove(name) => {
                 let commands = self.cluster.remove_peer(self.now, rng, name, self.body)?;
-                Ok(commands.into_iter().map(Effect::Propose).chain([self.done()]).collect())
+                Ok(commands.into_iter().map(Effect::ProposeMeta).chain([self.done()]).collect())
             }
             Endpoint::StreamPeerEvacuate(name) => {
                 let command = self.cluster.evacuate_peer(self.now, rng, name, self.body)?;
-                Ok(vec![Effect::Propose(command), self.done()])
+                Ok(vec![Effect::ProposeMeta(command), self.done()])
             }
             Endpoint::Consumer { stream, call } => {
                 return self.consumer_call(rng, stream, call);

@@ -3,13 +3,13 @@
 
 use crate::jetstream::api::{Body, ConsumerCall, Endpoint};
 use crate::nats::api::{ApiError, ConsumerCreateRequest};
-use crate::server::group::Member;
+use crate::server::raft_member::Member;
 
 use super::Call;
 
 /// The server that is responsible for a request.
 #[derive(Debug, PartialEq)]
-pub(crate) enum Responsible {
+pub(crate) enum Responder {
     /// This server.
     This,
     /// Another server, or none.
@@ -20,9 +20,9 @@ pub(crate) enum Responsible {
 
 impl Call<'_> {
     /// Returns which server is responsible for the request.
-    pub(crate) fn responsible(&self) -> Responsible {
+    pub(crate) fn responsible(&self) -> Responder {
         let this_if = |is_this| {
-            if is_this { Responsible::This } else { Responsible::Other }
+            if is_this { Responder::This } else { Responder::Other }
         };
         let (name, call) = match self.endpoint {
             Endpoint::Consumer { stream, call } => (stream, Some(call)),
@@ -44,9 +44,9 @@ impl Call<'_> {
                 )
             );
             return if is_of_cluster {
-                Responsible::Refuses(ApiError::CLUSTER_REQUIRED)
+                Responder::Refuses(ApiError::CLUSTER_REQUIRED)
             } else {
-                Responsible::This
+                Responder::This
             };
         }
         if self.is_for_sourcing() {
@@ -65,32 +65,32 @@ impl Call<'_> {
             Some(ConsumerCall::Info(_))
                 if self.cluster.is_consumer_offline(name, consumer, self.now) =>
             {
-                return Responsible::Refuses(ApiError::CONSUMER_OFFLINE);
+                return Responder::Refuses(ApiError::CONSUMER_OFFLINE);
             }
             Some(_) => {
                 let Some(hosted) = self.hosted_here(name, consumer) else {
-                    return Responsible::Other;
+                    return Responder::Other;
                 };
                 hosted.group.as_ref()
             }
             None if is_info && self.cluster.is_stream_offline(name, self.now) => {
-                return Responsible::Refuses(ApiError::STREAM_OFFLINE);
+                return Responder::Refuses(ApiError::STREAM_OFFLINE);
             }
             None => {
-                let Ok(hosted) = self.stream(name) else { return Responsible::Other };
+                let Ok(hosted) = self.stream(name) else { return Responder::Other };
                 hosted.group.as_ref()
             }
         };
         let leaderless =
             |(_, member): &(_, Member)| self.cluster.is_leaderless(&member.raft, self.now);
         if self.streams.leads(name, call.map(|_| consumer)) {
-            Responsible::This
+            Responder::This
         } else if !group.is_some_and(leaderless) {
-            Responsible::Other
+            Responder::Other
         } else if is_info {
-            Responsible::This
+            Responder::This
         } else {
-            Responsible::Refuses(ApiError::CLUSTER_NOT_AVAILABLE)
+            Responder::Refuses(ApiError::CLUSTER_NOT_AVAILABLE)
         }
     }
 

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::consumer::{Admitted, Consumer, Surroundings, admit};
+use crate::jetstream::consumer::{Admission, AdmissionContext, Consumer, admit};
 use crate::kernel::Rng;
 use crate::nats::api::{AckPolicy, ConsumerConfig, ConsumerCreateRequest, Retention};
 use crate::server::hosted::{Effect, Effects, HostedConsumer};
@@ -25,7 +25,7 @@ impl Call<'_> {
         name: &str,
         mut request: ConsumerCreateRequest,
     ) -> Result {
-        let around = Surroundings {
+        let around = AdmissionContext {
             stream: self.stream(stream)?.stream.config(),
             existing: None,
             others: &[],
@@ -41,7 +41,7 @@ impl Call<'_> {
             format!("{name}-{}", rng.base62(NAME)).into()
         };
         request.config.name = name.to_string();
-        let Admitted::Create(config) = admit(request, around)? else { return Ok(Effects::new()) };
+        let Admission::Create(config) = admit(request, around)? else { return Ok(Effects::new()) };
         let consumer = Consumer::new(stream.into(), name, config.into(), self.now);
         let mut hosted = HostedConsumer::new(consumer, None);
         hosted.created_for = Some(self.requester.clone());
@@ -53,12 +53,12 @@ impl Call<'_> {
         &self,
         rng: &mut Rng,
         config: ConsumerConfig,
-        around: Surroundings<'_>,
+        around: AdmissionContext<'_>,
     ) -> Result {
         let stream: Arc<str> = around.stream.name.as_str().into();
         let consumer: Arc<str> = config.name.as_str().into();
         let request = ConsumerCreateRequest { config, ..ConsumerCreateRequest::default() };
-        let Admitted::Create(config) = admit(request, around)? else { return Ok(Effects::new()) };
+        let Admission::Create(config) = admit(request, around)? else { return Ok(Effects::new()) };
         let assignment = self.assignment(&stream)?;
         let requester = self.requester.clone();
         let command = if let Some(known) = assignment.consumers.get(&consumer) {
@@ -69,7 +69,7 @@ impl Call<'_> {
             let (assignment, preferred) = self.place_consumer(rng, config, assignment)?;
             MetaCommand::CreateConsumer { stream, consumer, assignment, preferred, requester }
         };
-        Ok(vec![Effect::Forward(command)])
+        Ok(vec![Effect::ForwardMeta(command)])
     }
 }
 

@@ -13,10 +13,10 @@ use crate::nats::api::{
     RestoreRequest, StepdownRequest, StreamConfig, StreamInfo, StreamInfoRequest,
 };
 use crate::server::answer::page;
-use crate::server::cluster::Place;
-use crate::server::group::{GroupCall, Member};
+use crate::server::cluster::Placement;
 use crate::server::hosted::{Effect, Effects};
 use crate::server::meta::{Assignment, MetaCommand};
+use crate::server::raft_member::{GroupCall, Member};
 
 use super::{Call, Outcome, Result};
 
@@ -60,12 +60,12 @@ impl Call<'_> {
         if self.cluster.assignments.overlaps(&config) {
             return Err(ApiError::STREAM_SUBJECT_OVERLAP);
         }
-        let Place { peers, group, preferred } = self.cluster.place(rng, &config)?;
+        let Placement { peers, group, preferred } = self.cluster.place(rng, &config)?;
         let (config, created) = (Arc::new(config), self.cluster.wall(self.now));
         let consumers = Arc::default();
         let assignment = Assignment { config, created, peers, group, desired: None, consumers };
         let requester = self.requester.clone();
-        Ok(vec![Effect::Propose(MetaCommand::Create { assignment, preferred, requester })])
+        Ok(vec![Effect::ProposeMeta(MetaCommand::Create { assignment, preferred, requester })])
     }
 
     /// Answers a request to create a stream that exists with the same configuration.
@@ -127,7 +127,7 @@ impl Call<'_> {
         }
         let moved = cluster.move_of_stream(self.now, rng, existing, &config)?;
         let (config, requester) = (Arc::new(config), self.requester.clone());
-        Ok(vec![Effect::Propose(MetaCommand::Update { config, moved, requester })])
+        Ok(vec![Effect::ProposeMeta(MetaCommand::Update { config, moved, requester })])
     }
 
     pub(super) fn stream_info(&self, name: &str) -> Result {
@@ -140,7 +140,7 @@ impl Call<'_> {
     pub(super) fn delete_stream(&self, name: &str) -> Result {
         self.cluster.assignments.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
         let (stream, requester) = (name.into(), self.requester.clone());
-        Ok(vec![Effect::Propose(MetaCommand::Delete { stream, requester })])
+        Ok(vec![Effect::ProposeMeta(MetaCommand::Delete { stream, requester })])
     }
 
     pub(super) fn stream_names(&self) -> Result {

@@ -6,7 +6,7 @@ use super::*;
 use crate::kernel::ProcId;
 use crate::server::config::ServerConfig;
 
-fn responsible(servers: u32, endpoint: Endpoint<'_>) -> Responsible {
+fn responsible(servers: u32, endpoint: Endpoint<'_>) -> Responder {
     let cluster = Cluster::new(Arc::new(ServerConfig::of_first(servers)));
     let requester = Requester { server: ProcId(0), reply: "r".into() };
     let (streams, stats) = (Streams::default(), ApiStats::default());
@@ -24,16 +24,16 @@ fn responsible(servers: u32, endpoint: Endpoint<'_>) -> Responsible {
 
 #[test]
 fn a_lone_server_answers_all_but_what_needs_a_cluster() {
-    let refuses = || Responsible::Refuses(ApiError::CLUSTER_REQUIRED);
+    let refuses = || Responder::Refuses(ApiError::CLUSTER_REQUIRED);
     for (endpoint, expected) in [
-        (Endpoint::StreamNames, Responsible::This),
-        (Endpoint::StreamInfo("S"), Responsible::This),
+        (Endpoint::StreamNames, Responder::This),
+        (Endpoint::StreamInfo("S"), Responder::This),
         (Endpoint::LeaderStepDown("S"), refuses()),
         (Endpoint::StreamPeerRemove("S"), refuses()),
     ] {
         assert_eq!(responsible(1, endpoint), expected, "{endpoint:?}");
         // In a cluster without a leader, nobody does.
-        assert_eq!(responsible(3, endpoint), Responsible::Other, "{endpoint:?}");
+        assert_eq!(responsible(3, endpoint), Responder::Other, "{endpoint:?}");
     }
 }
 

@@ -7,9 +7,9 @@ use serde_json::{Map, Value};
 use crate::kernel::{ProcId, Time};
 use crate::nats::api::{ClusterInfo, PeerInfo, Stamp, StreamAlternate, StreamConfig};
 use crate::nats::hash8;
-use crate::server::group::{GroupRaft, Member};
+use crate::server::raft_member::{GroupRaft, Member};
 
-use super::next::Next;
+use super::move_step::NextMoveStep;
 use super::{Asset, Cluster};
 
 /// Removes the status of a move, which answers do not have when the move begins.
@@ -141,21 +141,21 @@ impl Cluster {
     }
 
     /// Returns the progress of a move, in the real server's words, and the type of its current step.
-    fn describe(&self, next: Next) -> (String, &'static str) {
+    fn describe(&self, next: NextMoveStep) -> (String, &'static str) {
         let name = |peer| self.config.member_name(ProcId(peer));
         match next {
-            Next::Wait => ("waiting for peer set to settle".to_owned(), "meta"),
-            Next::Select => ("selecting peers to scale down to".to_owned(), "meta"),
-            Next::Expand => ("expanding assignment with desired peers".to_owned(), "meta"),
-            Next::CatchUp => {
+            NextMoveStep::Wait => ("waiting for peer set to settle".to_owned(), "meta"),
+            NextMoveStep::Select => ("selecting peers to scale down to".to_owned(), "meta"),
+            NextMoveStep::Expand => ("expanding assignment with desired peers".to_owned(), "meta"),
+            NextMoveStep::CatchUp => {
                 ("waiting for peer to catch up before adding it".to_owned(), "catchup")
             }
-            Next::Add(peer) => (format!("adding peer {}", name(peer)), "membership"),
-            Next::Remove(peer) => (format!("removing peer {}", name(peer)), "membership"),
-            Next::HandOver(_) | Next::Heir => {
+            NextMoveStep::Add(peer) => (format!("adding peer {}", name(peer)), "membership"),
+            NextMoveStep::Remove(peer) => (format!("removing peer {}", name(peer)), "membership"),
+            NextMoveStep::TransferLeadership(_) | NextMoveStep::AwaitSuccessor => {
                 ("waiting for another peer to lead".to_owned(), "membership")
             }
-            Next::Finish => ("reporting membership to meta leader".to_owned(), "meta"),
+            NextMoveStep::Finish => ("reporting membership to meta leader".to_owned(), "meta"),
         }
     }
 }

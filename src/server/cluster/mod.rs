@@ -1,13 +1,13 @@
 //! A server's knowledge of its cluster: its configuration and its connections, and the list of streams that
 //! the meta group replicates. Streams and consumers read it and do not change it.
 
-mod fate;
 mod identity;
 mod info;
+mod move_step;
 mod moves;
-mod next;
 mod offline;
 mod placement;
+mod reconcile;
 #[cfg(test)]
 mod tests;
 
@@ -17,15 +17,15 @@ use crate::kernel::{Span, Time};
 use crate::nats::interest::Interest;
 
 use super::config::ServerConfig;
-use super::group::{GroupRaft, Member};
 use super::meta::MetaState;
+use super::raft_member::{GroupRaft, Member};
 use super::router::{Router, Target};
 
-pub(super) use fate::Fate;
 pub(super) use info::without_status;
+pub(super) use move_step::NextMoveStep;
 pub(super) use moves::Asset;
-pub(super) use next::Next;
-pub(super) use placement::{Place, new_consumer_group};
+pub(super) use placement::{Placement, new_consumer_group};
+pub(super) use reconcile::ReconcileAction;
 
 /// The time a server must have run before it reports that a group has no leader (nats-server: 10 s).
 const CAN_TELL_AFTER: Span = Span::secs(10);

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use crate::kernel::{ProcId, Rng, Time};
 use crate::nats::api::{ApiError, ConsumerConfig, PeerRequest, StepdownRequest, StreamConfig};
 use crate::nats::hash8;
-use crate::server::group::GroupRaft;
 use crate::server::meta::{Assignment, Desired, MetaCommand, Move, home_of_consumer, replicas_of};
+use crate::server::raft_member::GroupRaft;
 
 use super::Cluster;
-use super::next::{Next, next};
+use super::move_step::{NextMoveStep, next};
 use super::placement::{new_consumer_group, new_stream_group};
 
 /// A stream, or a consumer of it.
@@ -130,7 +130,7 @@ impl Cluster {
         let request = PeerRequest::decode(body)?;
         let assignment = self.assignments.get(stream).ok_or(ApiError::STREAM_NOT_FOUND)?;
         let known = assignment.consumers.get(name).ok_or(ApiError::CONSUMER_NOT_FOUND)?;
-        let from = self.called(&request.peer, &known.peers)?;
+        let from = self.find_server(&request.peer, &known.peers)?;
         let free =
             |peer: &&ProcId| !known.peers.contains(peer) && self.router.routes.is_online(**peer);
         let to = *assignment.peers.iter().find(free).ok_or(ApiError::PEER_REMAP)?;
@@ -149,14 +149,14 @@ impl Cluster {
     fn leaving(&self, name: &str, body: &[u8]) -> Result<(&Assignment, ProcId, ProcId), ApiError> {
         let request = PeerRequest::decode(body)?;
         let assignment = self.assignments.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
-        let gone = self.called(&request.peer, &assignment.peers)?;
+        let gone = self.find_server(&request.peer, &assignment.peers)?;
         let more = self.further_servers(&assignment.peers, 1).unwrap_or_default();
         let more = more.into_iter().find(|more| self.router.routes.is_online(*more));
         Ok((assignment, gone, more.ok_or(ApiError::PEER_REMAP)?))
     }
 
     /// Finds the server with this name or id among the given ones.
-    fn called(&self, peer: &str, among: &[ProcId]) -> Result<ProcId, ApiError> {
+    fn find_server(&self, peer: &str, among: &[ProcId]) -> Result<ProcId, ApiError> {
         let mut members = self.config.members.iter().filter(|(id, _)| among.contains(id));
         let found = members.find(|(_, name)| **name == *peer || hash8(name) == peer);
         found.map(|(id, _)| *id).ok_or(ApiError::PEER_NOT_MEMBER)
@@ -210,7 +210,7 @@ impl Cluster {
         now: Time,
         asset: &Asset,
         raft: &GroupRaft,
-    ) -> Option<(Next, u64)> {
+    ) -> Option<(NextMoveStep, u64)> {
         let (home, desired) = self.moving(asset)?;
         let is_offline = |peer| self.router.routes.is_offline(peer, now);
         Some((next(home, desired, raft, now, &is_offline), desired.number))

@@ -13,7 +13,7 @@ const NO_PEERS: &str = "no suitable peers for placement";
 
 /// The placement of a stream or consumer.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Place {
+pub(crate) struct Placement {
     /// Its servers.
     pub peers: Vec<ProcId>,
     /// Its Raft group, if it has more than one.
@@ -59,7 +59,10 @@ impl Cluster {
     }
 
     /// Returns these servers in two parts: those that are online, and the others.
-    fn by_presence(&self, servers: impl Iterator<Item = ProcId>) -> (Vec<ProcId>, Vec<ProcId>) {
+    fn partition_online(
+        &self,
+        servers: impl Iterator<Item = ProcId>,
+    ) -> (Vec<ProcId>, Vec<ProcId>) {
         servers.partition(|server| self.router.routes.is_online(*server))
     }
 
@@ -71,14 +74,18 @@ impl Cluster {
     ///
     /// # Errors
     /// 10005 if too few servers are up, or none fits.
-    pub(crate) fn place(&self, rng: &mut Rng, config: &StreamConfig) -> Result<Place, ApiError> {
+    pub(crate) fn place(
+        &self,
+        rng: &mut Rng,
+        config: &StreamConfig,
+    ) -> Result<Placement, ApiError> {
         let me = self.config.me;
         if !self.config.is_clustered() {
-            return Ok(Place { peers: vec![me], group: None, preferred: me });
+            return Ok(Placement { peers: vec![me], group: None, preferred: me });
         }
         self.check_placement(config)?;
         let replicas = usize::try_from(config.num_replicas).unwrap_or(1);
-        let (online, offline) = self.by_presence(self.members());
+        let (online, offline) = self.partition_online(self.members());
         let chosen = match self.assignments.place(replicas.min(online.len()), &online) {
             Some(mut chosen) if online.len() < replicas => {
                 // The rest may be down, as long as a quorum is up.
@@ -92,17 +99,17 @@ impl Cluster {
         };
         let Some(mut peers) = chosen else { return Err(ApiError::no_peers(NO_PEERS)) };
         peers.sort();
-        let (candidates, _) = self.by_presence(peers.iter().copied());
+        let (candidates, _) = self.partition_online(peers.iter().copied());
         let preferred = candidates[rng.below(candidates.len() as u64) as usize];
         let group = (replicas > 1).then(|| new_stream_group(rng, config));
-        Ok(Place { peers, group, preferred })
+        Ok(Placement { peers, group, preferred })
     }
 
     /// Returns this many servers besides the given ones: those that are up, with the fewest streams, and
     /// then the others.
     pub(super) fn further_servers(&self, beside: &[ProcId], count: usize) -> Option<Vec<ProcId>> {
         let others = self.members().filter(|id| !beside.contains(id));
-        let (online, offline) = self.by_presence(others);
+        let (online, offline) = self.partition_online(others);
         let mut all = self.assignments.place(count.min(online.len()), &online)?;
         all.extend(offline.iter().take(count - all.len()));
         (all.len() == count).then_some(all)
@@ -118,13 +125,13 @@ impl Cluster {
         rng: &mut Rng,
         config: &ConsumerConfig,
         stream: &Assignment,
-    ) -> Result<Place, ApiError> {
+    ) -> Result<Placement, ApiError> {
         let me = self.config.me;
         if !self.config.is_clustered() {
-            return Ok(Place { peers: vec![me], group: None, preferred: me });
+            return Ok(Placement { peers: vec![me], group: None, preferred: me });
         }
         let replicas = replicas_of(config, stream, &stream.peers);
-        let (mut online, mut offline) = self.by_presence(stream.peers.iter().copied());
+        let (mut online, mut offline) = self.partition_online(stream.peers.iter().copied());
         // A server that crashed is not known to be offline. The consumer waits there for its return.
         while online.len() < replicas / 2 + 1 {
             let away = offline.iter().position(|server| !self.router.routes.is_gone(*server, now));
@@ -140,7 +147,7 @@ impl Cluster {
         peers.extend(offline.iter().take(replicas.saturating_sub(peers.len())));
         peers.sort();
         let group = (replicas > 1).then(|| new_consumer_group(rng, config, stream, replicas));
-        Ok(Place { peers, group, preferred })
+        Ok(Placement { peers, group, preferred })
     }
 }
 

@@ -38,7 +38,7 @@ fn a_stream_lives_on_servers_that_are_up_if_there_are_enough() {
 }
 
 #[test]
-fn an_assignment_decides_the_fate_of_a_replica() {
+fn an_assignment_decides_how_a_replica_is_reconciled() {
     let member = |peers: &[u32]| {
         let (peers, timing) = (peers.to_vec(), Timing::default());
         let config = Config { id: 0, peers, preferred: false, timing };
@@ -46,18 +46,22 @@ fn an_assignment_decides_the_fate_of_a_replica() {
     };
     let group: Arc<str> = "group".into();
     for (home, assigned, peers, expected) in [
-        (&[1][..], false, None, Fate::Goes),
-        (&[0], false, None, Fate::Stays),
-        (&[0], true, None, Fate::Founds(Arc::clone(&group))),
-        (&[0, 1], true, None, Fate::Goes),
-        (&[0, 1], true, Some(&[0, 1][..]), Fate::Stays),
-        (&[0], false, Some(&[0]), Fate::IsAlone),
-        (&[0], false, Some(&[0, 1]), Fate::Goes),
+        (&[1][..], false, None, ReconcileAction::Remove),
+        (&[0], false, None, ReconcileAction::Keep),
+        (&[0], true, None, ReconcileAction::FoundGroup(Arc::clone(&group))),
+        (&[0, 1], true, None, ReconcileAction::Remove),
+        (&[0, 1], true, Some(&[0, 1][..]), ReconcileAction::Keep),
+        (&[0], false, Some(&[0]), ReconcileAction::BecomeUnreplicated),
+        (&[0], false, Some(&[0, 1]), ReconcileAction::Remove),
     ] {
         let home: Vec<ProcId> = home.iter().copied().map(ProcId).collect();
         let own = peers.map(|peers| (Arc::clone(&group), member(peers)));
-        let fate = cluster(3, 3).fate(&home, assigned.then_some(&group), own.as_ref());
-        assert_eq!(fate, expected, "{home:?}, assigned: {assigned}, members: {peers:?}");
+        let reconcile_action =
+            cluster(3, 3).reconcile_action(&home, assigned.then_some(&group), own.as_ref());
+        assert_eq!(
+            reconcile_action, expected,
+            "{home:?}, assigned: {assigned}, members: {peers:?}"
+        );
     }
 }
 

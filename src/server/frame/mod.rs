@@ -14,8 +14,8 @@ use crate::kernel::{Digest, Fold, Port};
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::nats::{Message, Subject};
 
-use super::group::{GroupEntry, GroupState};
 use super::meta::MetaCommand;
+use super::raft_member::{GroupEntry, GroupState};
 
 pub use leaf::{LeafInfo, LeafOp};
 

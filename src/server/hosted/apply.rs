@@ -8,8 +8,8 @@ use bytes::Bytes;
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::store::{StoredMessage, Ttl};
 use crate::jetstream::stream::{
-    Abandoned, Applied, Arrival, Leader, ROLLUP, Removed, Stored, StreamCommand, Taken, Told,
-    is_fast,
+    Abandoned, Applied, Arrival, FastReplies, Leader, PublishDecision, ROLLUP, Removed, Stored,
+    StreamCommand, is_fast,
 };
 use crate::kernel::{Rng, Time};
 use crate::nats::api::response::{Purged, Success};
@@ -26,51 +26,53 @@ use super::{Effect, Effects, HostedStream, LedStream, StoreEvent};
 impl LedStream<'_> {
     /// Decides on a message. One that is only traced is checked against the stored state, and changes
     /// nothing.
-    pub(crate) fn take(
+    pub(crate) fn check_publish(
         &mut self,
         message: &Message,
         only_traced: bool,
         (now, rng): (Time, &mut Rng),
         cluster: &Cluster,
-    ) -> Taken {
+    ) -> PublishDecision {
         let replicated = self.group.is_some() && !only_traced;
         let HostedStream { stream, leader, consumers, .. } = &mut *self.0;
         let wanted = may_be_wanted(cluster, now, consumers);
         let (now, domain) = (cluster.wall(now), cluster.domain());
         let arrival = Arrival { now, replicated, domain, wanted: &wanted };
         let mut nothing = only_traced.then(Leader::default);
-        stream.take(nothing.as_mut().unwrap_or(leader), message, arrival, rng)
+        stream.check_publish(nothing.as_mut().unwrap_or(leader), message, arrival, rng)
     }
 
     /// Adds the effects of a decision on a message with this reply subject.
-    pub(crate) fn taken(
+    pub(crate) fn add_effects(
         &self,
-        taken: Taken,
+        decision: PublishDecision,
         reply: Option<&Subject>,
         domain: Option<&str>,
         effects: &mut Effects,
     ) {
         let stream = Arc::clone(&self.name);
-        match taken {
-            Taken::Command(command) => effects.push(Effect::Command(stream, command)),
-            Taken::Duplicate(seq) => {
+        match decision {
+            PublishDecision::Command(command) => {
+                effects.push(Effect::ProposeStream(stream, command))
+            }
+            PublishDecision::Duplicate(seq) => {
                 let ack = PubAck { duplicate: true, ..PubAck::stored(&stream, domain, seq) };
                 effects.push(Effect::Note(Note::Duplicate { stream, seq }));
                 self.acknowledge(reply, &ack, effects);
             }
-            Taken::Refused { error, abandoned } => {
+            PublishDecision::Refused { error, abandoned } => {
                 self.reject(reply, error, effects);
                 if let Some(abandoned) = abandoned {
                     effects.push(self.abandon(abandoned));
                 }
             }
-            Taken::Fast { told, command } => {
-                tell_publisher(told, effects);
+            PublishDecision::Fast { replies, command } => {
+                reply_to_publisher(replies, effects);
                 if let Some(command) = command {
-                    effects.push(Effect::Command(stream, command));
+                    effects.push(Effect::ProposeStream(stream, command));
                 }
             }
-            Taken::Staged { batch, number } => {
+            PublishDecision::Staged { batch, number } => {
                 effects.push(Effect::Note(Note::Staged { stream, batch, number }));
                 self.reply(reply, Bytes::new(), effects);
             }
@@ -82,7 +84,7 @@ impl LedStream<'_> {
         let (stream, batch) = (Arc::clone(&self.name), Arc::clone(&id));
         let note = Note::BatchAbandoned { stream, batch, reason };
         let advisory = StreamAdvisory::BatchAbandoned { batch: id, reason };
-        Effect::Within(note, vec![Effect::Advise(Arc::clone(&self.name), advisory)])
+        Effect::Within(note, vec![Effect::AdviseStream(Arc::clone(&self.name), advisory)])
     }
 
     /// Changes the stream for a request that waits for the result.
@@ -90,13 +92,13 @@ impl LedStream<'_> {
         // If this server alone is a quorum, the entry is applied before its index is returned.
         let next = self.next_index().unwrap_or(0);
         self.waiting.insert(next, requester);
-        Effect::Command(Arc::clone(&self.name), command)
+        Effect::ProposeStream(Arc::clone(&self.name), command)
     }
 }
 
 /// Publishes messages to the publisher of a fast batch.
-fn tell_publisher(told: Told, effects: &mut Effects) {
-    for (reply, text) in told {
+fn reply_to_publisher(replies: FastReplies, effects: &mut Effects) {
+    for (reply, text) in replies {
         effects.push(Effect::Publish(Message::new(reply, text)));
     }
 }
@@ -150,7 +152,7 @@ impl HostedStream {
                     let ack = self.ack(&stored, domain);
                     self.confirm(reply, &ack, effects);
                 }
-                self.tell_stored(&[stored], effects);
+                self.notify_stored(&[stored], effects);
             }
             Applied::Skipped { seq, replaced } => {
                 self.skipped(seq, replaced, effects);
@@ -161,7 +163,7 @@ impl HostedStream {
                 if let Some(reply) = reply {
                     self.confirm(reply, &PubAck::stored(&self.name, domain, seq), effects);
                 }
-                self.tell_stored(&[], effects);
+                self.notify_stored(&[], effects);
             }
             Applied::Batch(all) => self.batch_stored(command, all, (reply, domain), effects),
             Applied::Refused(error) if leading => self.reject(reply, error, effects),
@@ -187,7 +189,7 @@ impl HostedStream {
                 let purged = messages.len() as u64;
                 self.removed(messages, Removal::Purged, effects);
                 if let StreamCommand::Purge(purge) = command {
-                    effects.push(self.tell(StoreEvent::Purged(purge.filter.clone())));
+                    effects.push(self.notify(StoreEvent::Purged(purge.filter.clone())));
                 }
                 if let Some(requester) = requester {
                     let purged = Purged { success: true, purged };
@@ -200,8 +202,8 @@ impl HostedStream {
         }
     }
 
-    fn tell(&self, event: StoreEvent) -> Effect {
-        Effect::Consumers(Arc::clone(&self.name), event)
+    fn notify(&self, event: StoreEvent) -> Effect {
+        Effect::NotifyConsumers(Arc::clone(&self.name), event)
     }
 
     /// Records in the trace that a message was stored and which ones it replaced, and republishes it if the
@@ -215,7 +217,7 @@ impl HostedStream {
         self.removed(replaced.clone(), Removal::Rollup, effects);
         if message.header(ROLLUP).is_none() && !replaced.is_empty() {
             // A schedule has replaced them.
-            effects.push(self.tell(StoreEvent::Removed(replaced.clone())));
+            effects.push(self.notify(StoreEvent::Removed(replaced.clone())));
         }
         if let Some(message) = republished.as_ref().filter(|_| self.leading) {
             effects.push(Effect::Publish(message.clone()));
@@ -236,17 +238,17 @@ impl HostedStream {
     /// Acknowledges stored messages to their publisher.
     fn confirm(&mut self, reply: &Subject, ack: &PubAck, effects: &mut Effects) {
         if is_fast(reply) {
-            tell_publisher(self.leader.stored_of_batch(reply, ack), effects);
+            reply_to_publisher(self.leader.ack_fast_message(reply, ack), effects);
         } else {
             self.acknowledge(Some(reply), ack, effects);
         }
     }
 
     /// Passes stored messages to the consumers.
-    fn tell_stored(&self, all: &[Stored], effects: &mut Effects) {
+    fn notify_stored(&self, all: &[Stored], effects: &mut Effects) {
         for Stored { message, .. } in all {
             self.rolled_up(&message.subject, message.header(ROLLUP), effects);
-            effects.push(self.tell(StoreEvent::Stored(Arc::clone(message))));
+            effects.push(self.notify(StoreEvent::Stored(Arc::clone(message))));
         }
         let expires = all.iter().any(|stored| stored.message.ttl != Ttl::Unset);
         if expires || self.needs_expiry() {
@@ -257,7 +259,7 @@ impl HostedStream {
     /// Tells consumers about a message that replaces others: for them it is a purge.
     fn rolled_up(&self, subject: &str, rollup: Option<&str>, effects: &mut Effects) {
         if let Some(filter) = self.stream.rolled_up(subject, rollup) {
-            effects.push(self.tell(StoreEvent::Purged(filter.to_owned())));
+            effects.push(self.notify(StoreEvent::Purged(filter.to_owned())));
         }
     }
 
@@ -289,7 +291,7 @@ impl HostedStream {
             let (id, count) = (Some(batch.id.to_string()), batch.messages.len() as u64);
             self.confirm(reply, &PubAck { batch: id, count: Some(count), ..last }, effects);
         }
-        self.tell_stored(&stored, effects);
+        self.notify_stored(&stored, effects);
     }
 
     /// Records in the trace that messages were removed, and tells the stream's consumers.
@@ -306,7 +308,7 @@ impl HostedStream {
         // Consumers notice a purge by themselves, and a rollup is one for them.
         effects.push(match reason {
             Removal::Purged | Removal::Rollup => Effect::Record(note),
-            _ => Effect::Within(note, vec![self.tell(StoreEvent::Removed(messages))]),
+            _ => Effect::Within(note, vec![self.notify(StoreEvent::Removed(messages))]),
         });
     }
 }

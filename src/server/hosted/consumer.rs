@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
-use crate::jetstream::consumer::{Consumer, Cx, Output};
+use crate::jetstream::consumer::{Consumer, ConsumerContext, Output};
 use crate::jetstream::cow::CowMap;
 use crate::jetstream::stream::Stream;
 use crate::kernel::{EventId, Rng, Time};
@@ -15,9 +15,9 @@ use crate::nats::api::{
 use crate::nats::{Message, Subject};
 use crate::server::answer::{Answer, answer, refusal};
 use crate::server::cluster::{Cluster, without_status};
-use crate::server::group::Member;
 use crate::server::meta::Requester;
 use crate::server::note::Redelivery;
+use crate::server::raft_member::Member;
 use crate::server::router::{Change, Target, domain_free, resubscribe};
 use crate::server::timer::{DeadlineTimer, arm};
 use crate::server::{Account, ConsumerNote, Context, Note, Timer};
@@ -204,7 +204,7 @@ impl HostedStream {
         name: &str,
     ) -> Option<ConsumerInfo> {
         let hosted = self.consumers.get(name)?;
-        let info = hosted.consumer.clone().info(&mut Cx {
+        let info = hosted.consumer.clone().info(&mut ConsumerContext {
             now,
             store: self.stream.store(),
             stream: self.stream.config(),
@@ -220,13 +220,13 @@ impl HostedStream {
 }
 
 /// Returns what a consumer of this stream may use.
-fn surroundings<'a>(
+fn consumer_context<'a>(
     cx: &'a mut Context<'_>,
     stream: &'a Stream,
     interest: &'a dyn Fn(&str) -> bool,
     out: &'a mut Vec<Output>,
-) -> Cx<'a> {
-    Cx {
+) -> ConsumerContext<'a> {
+    ConsumerContext {
         now: cx.now(),
         more: cx.has_more_now(),
         store: stream.store(),
@@ -244,11 +244,11 @@ impl LocalConsumer<'_> {
         &mut self,
         cx: &mut Context<'_>,
         cluster: &Cluster,
-        act: impl FnOnce(&mut Consumer, &mut Cx<'_>) -> R,
+        act: impl FnOnce(&mut Consumer, &mut ConsumerContext<'_>) -> R,
     ) -> (R, Vec<Output>) {
         let interest = |subject: &str| cluster.interest().has_interest(subject);
         let mut out = Vec::new();
-        let mut with = surroundings(cx, self.stream, &interest, &mut out);
+        let mut with = consumer_context(cx, self.stream, &interest, &mut out);
         let result = act(&mut self.hosted.consumer, &mut with);
         (result, out)
     }

@@ -14,7 +14,7 @@ use crate::jetstream::raft::Entry;
 use crate::jetstream::stream::Stream;
 use crate::kernel::{Digest, Fold, Time};
 
-use crate::server::group::{GroupEntry, GroupRaft, GroupState};
+use crate::server::raft_member::{GroupEntry, GroupRaft, GroupState};
 use crate::server::{Context, Note};
 
 use super::flush::Synced;
@@ -120,7 +120,7 @@ impl HostedStream {
             Some((_, member)) => match before(&self.stream, &member.raft, seq) {
                 Some((index, last)) => {
                     self.stream.cut(last + 1, last);
-                    member.raft.go_back_to(index);
+                    member.raft.roll_back_to(index);
                 }
                 // The log does not reach back that far: the leader sends everything.
                 None => {

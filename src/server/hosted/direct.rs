@@ -11,14 +11,14 @@ use crate::jetstream::stream::DirectReply;
 use crate::kernel::Span;
 use crate::nats::api::DirectGetRequest;
 use crate::nats::{Message, Subject};
-use crate::server::group::Member;
+use crate::server::raft_member::Member;
 use crate::server::router::{Target, domain_free, resubscribe};
 use crate::server::{Context, Timer};
 
 use super::{Effect, Effects, HostedStream};
 
 /// The interval at which a follower checks whether it has caught up (nats-server: 2 s).
-const LOOK: Span = Span::secs(2);
+const CHECK_INTERVAL: Span = Span::secs(2);
 
 fn direct_subjects(name: &str) -> [Subject; 2] {
     [format!("$JS.API.DIRECT.GET.{name}").into(), format!("$JS.API.DIRECT.GET.{name}.>").into()]
@@ -103,23 +103,24 @@ impl HostedStream {
 
     /// Sets the timer to check whether the replica has caught up and can answer direct gets. Called when
     /// another server leads the stream.
-    pub(crate) fn look_soon(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn arm_caught_up_check(&mut self, cx: &mut Context<'_>) {
         let config = self.stream.config();
         let wanted = config.allow_direct || config.mirror_direct;
-        if wanted && !self.is_readable && self.look.is_none() {
-            self.look = Some(cx.set_timer(LOOK, Timer::Direct(Arc::clone(&self.name))));
+        if wanted && !self.is_readable && self.caught_up_timer.is_none() {
+            self.caught_up_timer =
+                Some(cx.set_timer(CHECK_INTERVAL, Timer::Direct(Arc::clone(&self.name))));
         }
     }
 
     /// Checks whether the replica has caught up.
-    pub(crate) fn look(&mut self, cx: &mut Context<'_>, effects: &mut Effects) {
-        self.look = None;
+    pub(crate) fn check_caught_up(&mut self, cx: &mut Context<'_>, effects: &mut Effects) {
+        self.caught_up_timer = None;
         let caught_up = |(_, member): &(_, Member)| member.raft.is_nearly_up_to_date();
         self.is_readable |= self.group.as_ref().is_none_or(caught_up);
         if self.is_readable {
             effects.push(self.offer_direct());
         } else {
-            self.look_soon(cx);
+            self.arm_caught_up_check(cx);
         }
     }
 }

@@ -6,16 +6,16 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::consumer::{Consumer, Cx, Output};
+use crate::jetstream::consumer::{Consumer, ConsumerContext, Output};
 use crate::jetstream::store::StoredMessage;
 use crate::jetstream::stream::StreamCommand;
 use crate::kernel::{ConnId, EventId};
 use crate::nats::api::{ConsumerAdvisory, StreamAdvisory, TransferAdvisory};
 use crate::nats::{Message, Subject};
-use crate::server::answer::{Answer, Answered};
+use crate::server::answer::{Answer, AuditEntry};
 use crate::server::cluster::Cluster;
-use crate::server::group::GroupCall;
 use crate::server::meta::{MetaCommand, Requester};
+use crate::server::raft_member::GroupCall;
 use crate::server::router::Change;
 use crate::server::{Context, Note};
 
@@ -37,7 +37,7 @@ pub(crate) struct ServerParts<'a> {
 
 /// The reason why a replica is removed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Gone {
+pub(crate) enum RemovalReason {
     /// The stream or consumer is deleted.
     Deleted,
     /// It lives on other servers now.
@@ -58,29 +58,29 @@ pub(crate) enum Effect {
     /// Publishes a message.
     Publish(Message),
     /// Publishes an advisory about a stream, if anybody subscribes.
-    Advise(Arc<str>, StreamAdvisory),
+    AdviseStream(Arc<str>, StreamAdvisory),
     /// Publishes an advisory about a consumer, if anybody subscribes.
     AdviseConsumer(ConsumerId, ConsumerAdvisory),
     /// Publishes an advisory about the backup or restore of a stream, which this client has requested.
     AdviseTransfer(Arc<str>, Option<ConnId>, TransferAdvisory),
     /// Publishes an audit advisory for an API request.
-    Audit(Box<Answered>),
+    Audit(Box<AuditEntry>),
     /// Continues with a transfer.
-    Transfer(Subject),
+    ResumeTransfer(Subject),
     /// Changes the subjects that the server subscribes to.
     Interest(Vec<Change>),
     /// Answers an API request.
     Respond(Requester, Answer),
     /// Changes the list of streams and consumers, as the meta leader.
-    Propose(MetaCommand),
+    ProposeMeta(MetaCommand),
     /// Asks the meta leader to change that list.
-    Forward(MetaCommand),
+    ForwardMeta(MetaCommand),
     /// Calls the Raft of a group.
     Group(Arc<str>, GroupCall),
     /// Applies a command to a stream led here, or proposes it if there are other replicas.
-    Command(Arc<str>, StreamCommand),
+    ProposeStream(Arc<str>, StreamCommand),
     /// Tells the consumers led here that their stream has changed.
-    Consumers(Arc<str>, StoreEvent),
+    NotifyConsumers(Arc<str>, StoreEvent),
     /// Executes a consumer's outputs.
     Outputs(ConsumerId, Vec<Output>),
 
@@ -122,7 +122,7 @@ pub(crate) enum StoreEvent {
 
 impl StoreEvent {
     /// Tells a consumer.
-    pub(crate) fn tell(&self, consumer: &mut Consumer, cx: &mut Cx<'_>) {
+    pub(crate) fn notify(&self, consumer: &mut Consumer, cx: &mut ConsumerContext<'_>) {
         match self {
             Self::Stored(message) => consumer.stored(cx, message),
             Self::Removed(messages) => consumer.removed(cx, messages),

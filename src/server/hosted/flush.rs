@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::jetstream::consumer::Consumer;
 use crate::jetstream::stream::Stream;
 use crate::kernel::Time;
-use crate::server::group::{GroupRaft, Member};
+use crate::server::raft_member::{GroupRaft, Member};
 
 use super::{HostedStream, Streams};
 

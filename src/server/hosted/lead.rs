@@ -44,7 +44,7 @@ impl HostedStream {
         effects.push(self.offer(Vec::new()));
         let group = self.group.as_mut().and_then(|(_, member)| member.timer.take());
         let timers = self.expiry.take().into_iter().chain(group).map(|(_, id)| id);
-        let ids = timers.chain(self.abandoning.take()).chain(self.look.take());
+        let ids = timers.chain(self.abandoning.take()).chain(self.caught_up_timer.take());
         ids.for_each(|id| cx.cancel_timer(id));
     }
 
@@ -82,7 +82,7 @@ impl HostedStream {
     /// Returns the advisory that the group has not heard from a quorum for too long.
     pub(crate) fn quorum_lost(&self, now: Time, cluster: &Cluster) -> Effect {
         let replicas = cluster.all_replicas(now, self.group.as_ref());
-        Effect::Advise(Arc::clone(&self.name), StreamAdvisory::QuorumLost { replicas })
+        Effect::AdviseStream(Arc::clone(&self.name), StreamAdvisory::QuorumLost { replicas })
     }
 }
 
@@ -91,7 +91,10 @@ impl LedStream<'_> {
     pub(crate) fn elected(&self, now: Time, cluster: &Cluster) -> Effect {
         let leader = Arc::clone(&cluster.config.name);
         let replicas = cluster.all_replicas(now, self.group.as_ref());
-        Effect::Advise(Arc::clone(&self.name), StreamAdvisory::LeaderElected { leader, replicas })
+        Effect::AdviseStream(
+            Arc::clone(&self.name),
+            StreamAdvisory::LeaderElected { leader, replicas },
+        )
     }
 
     /// Publishes that the stream was updated, and answers the request for that.
@@ -102,7 +105,7 @@ impl LedStream<'_> {
         requester: Option<&Requester>,
         effects: &mut Effects,
     ) {
-        effects.push(Effect::Advise(Arc::clone(&self.name), StreamAdvisory::Updated));
+        effects.push(Effect::AdviseStream(Arc::clone(&self.name), StreamAdvisory::Updated));
         let Some(requester) = requester else { return };
         let mut info = self.info(now, cluster);
         let clustered = cluster.config.is_clustered();

@@ -5,7 +5,7 @@
 
 mod apply;
 mod consumer;
-mod consumer_output;
+mod consumer_trace;
 mod damage;
 mod direct;
 mod effect;
@@ -18,7 +18,7 @@ mod retention;
 mod sourcing;
 mod sourcing_message;
 mod streams;
-mod upkeep;
+mod timers;
 
 use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
@@ -29,14 +29,14 @@ use crate::kernel::TimerId;
 use crate::nats::Subject;
 use crate::nats::api::Storage;
 
-use super::group::Member;
 use super::meta::Requester;
+use super::raft_member::Member;
 use super::timer::DeadlineTimer;
 
 pub use consumer::HostedConsumer;
 pub(super) use consumer::{LocalConsumer, has_subscribers};
 pub use damage::{Damage, Record};
-pub(super) use effect::{ConsumerId, Effect, Effects, Gone, ServerParts, StoreEvent};
+pub(super) use effect::{ConsumerId, Effect, Effects, RemovalReason, ServerParts, StoreEvent};
 pub use sourcing::{HostedSourcing, Sourcings};
 pub(super) use streams::Streams;
 
@@ -73,7 +73,7 @@ pub struct HostedStream {
     /// True if the local replica has ever caught up far enough to answer direct gets.
     is_readable: bool,
     /// The timer for the next check whether it has.
-    look: Option<TimerId>,
+    caught_up_timer: Option<TimerId>,
     /// The state that would survive a power failure.
     synced: Option<Arc<flush::Synced>>,
 }
@@ -113,7 +113,7 @@ impl HostedStream {
             subscribed: Vec::new(),
             offers: Vec::new(),
             is_readable: false,
-            look: None,
+            caught_up_timer: None,
             synced: None,
         }
     }

@@ -8,9 +8,9 @@
 use std::sync::Arc;
 
 use crate::kernel::{ProcId, Span};
-use crate::server::cluster::{Asset, Cluster, Next, new_consumer_group};
-use crate::server::group::GroupCall;
+use crate::server::cluster::{Asset, Cluster, NextMoveStep, new_consumer_group};
 use crate::server::meta::{MetaCommand, Move, MoveStep, home_of_consumer};
+use crate::server::raft_member::GroupCall;
 use crate::server::{Context, Timer};
 
 use super::{Effect, Effects, Streams};
@@ -68,20 +68,22 @@ impl Streams {
         let call = |call| Effect::Group(Arc::clone(group), call);
         let step = |step| {
             let (stream, consumer) = asset.clone();
-            Effect::Forward(MetaCommand::Step { stream, consumer, number, step })
+            Effect::ForwardMeta(MetaCommand::Step { stream, consumer, number, step })
         };
         effects.push(match next {
-            Next::Wait | Next::Heir => return,
-            Next::CatchUp => call(GroupCall::Greet),
-            Next::Add(peer) => call(GroupCall::ChangePeers(peers.chain([peer]).collect())),
-            Next::Remove(gone) => {
+            NextMoveStep::Wait | NextMoveStep::AwaitSuccessor => return,
+            NextMoveStep::CatchUp => call(GroupCall::ProbeContacts),
+            NextMoveStep::Add(peer) => call(GroupCall::ChangePeers(peers.chain([peer]).collect())),
+            NextMoveStep::Remove(gone) => {
                 call(GroupCall::ChangePeers(peers.filter(|peer| *peer != gone).collect()))
             }
             // If that member is no longer healthy, the next step chooses again.
-            Next::HandOver(heir) => call(GroupCall::StepDown(Some(heir))),
-            Next::Select => step(MoveStep::Select(cluster.remaining_servers(asset, raft))),
-            Next::Expand => step(MoveStep::Expand),
-            Next::Finish => step(MoveStep::Finish),
+            NextMoveStep::TransferLeadership(successor) => {
+                call(GroupCall::StepDown(Some(successor)))
+            }
+            NextMoveStep::Select => step(MoveStep::Select(cluster.remaining_servers(asset, raft))),
+            NextMoveStep::Expand => step(MoveStep::Expand),
+            NextMoveStep::Finish => step(MoveStep::Finish),
         });
     }
 }
@@ -110,7 +112,7 @@ fn move_consumers(
             let group = new_consumer_group(cx.rng(), &known.config, assignment, peers.len());
             let to = Move { peers, created: cx.now(), origin: None, group };
             let (stream, consumer) = (Arc::clone(name), Some(Arc::clone(consumer)));
-            effects.push(Effect::Forward(MetaCommand::Move { stream, consumer, to }));
+            effects.push(Effect::ForwardMeta(MetaCommand::Move { stream, consumer, to }));
         }
     }
     waits

@@ -7,8 +7,8 @@ use crate::jetstream::consumer::Consumer;
 use crate::jetstream::stream::Stream;
 use crate::kernel::{EventId, ProcId, Time};
 use crate::server::cluster::{Asset, Cluster};
-use crate::server::group::{GroupState, Member};
 use crate::server::meta::{Assignment, ConsumerAssignment, Requester};
+use crate::server::raft_member::{GroupState, Member};
 use crate::server::{ConsumerNote, Context, Note};
 
 use super::{ConsumerId, HostedConsumer, HostedStream, Streams};

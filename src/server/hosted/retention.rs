@@ -124,7 +124,7 @@ impl LedStream<'_> {
     fn remove(&self, seqs: Vec<u64>, effects: &mut Effects) {
         if !seqs.is_empty() {
             let command = StreamCommand::Unneeded { seqs };
-            effects.push(Effect::Command(Arc::clone(&self.name), command));
+            effects.push(Effect::ProposeStream(Arc::clone(&self.name), command));
         }
     }
 }

@@ -32,7 +32,7 @@ pub struct HostedSourcing {
     /// The index of the last log entry that stores messages from it.
     pub(super) proposed: u64,
     /// Replies to the origin's flow control, each with the index of the entry that has to be applied first.
-    pub(super) owed: VecDeque<(u64, Message)>,
+    pub(super) flow_replies: VecDeque<(u64, Message)>,
 }
 
 /// The mirror or sources of a stream led here.
@@ -145,7 +145,7 @@ impl Sourcings {
 
     /// Adds the effects of a mirror or source that will ask for a new consumer, as the one it had no
     /// longer works.
-    fn starts_again(&mut self, stale: &Sourcing, effects: &mut Effects) {
+    fn restart(&mut self, stale: &Sourcing, effects: &mut Effects) {
         effects.push(self.listen(stale.id()));
         if let Some(deletion) = stale.deletion(false) {
             effects.push(Effect::Publish(deletion));
@@ -174,23 +174,23 @@ impl Sourcings {
                 continue;
             }
             let stale = sourcing.clone();
-            if sourcing.kick(cx.now(), cx.rng()) {
+            if sourcing.retry_soon(cx.now(), cx.rng()) {
                 restarted.push(stale);
             }
         }
-        restarted.iter().for_each(|stale| self.starts_again(stale, effects));
+        restarted.iter().for_each(|stale| self.restart(stale, effects));
     }
 
     /// Lets mirrors and sources that use a consumer, `<stream>.<consumer>`, retry at once. Called when the
     /// interest in the subject for its resets changes.
-    pub(super) fn consumer_made(&mut self, cx: &mut Context<'_>, made: &str) {
+    pub(super) fn consumer_created(&mut self, cx: &mut Context<'_>, made: &str) {
         let mut waits = false;
         for HostedSourcing { sourcing, .. } in &mut self.all {
             let source = sourcing.source();
             let wanted = source.consumer.as_ref().filter(|_| source.external.is_none());
             let id = wanted.map(|wanted| format!("{}.{}", source.name, wanted.name));
             if id.as_deref() == Some(made) {
-                sourcing.consumer_made(cx.now(), cx.rng());
+                sourcing.consumer_created(cx.now(), cx.rng());
                 waits = true;
             }
         }
@@ -240,8 +240,8 @@ impl Sourcings {
             };
             let now = cx.now();
             let sourcing = Sourcing::new(kind, source.clone(), owner, replicated, now, cx.rng());
-            let owed = VecDeque::new();
-            self.all.push(HostedSourcing { sourcing, listens: None, proposed: 0, owed });
+            let flow_replies = VecDeque::new();
+            self.all.push(HostedSourcing { sourcing, listens: None, proposed: 0, flow_replies });
         }
         self.arm(cx);
     }
@@ -276,7 +276,7 @@ impl Sourcings {
         let Some(hosted) = self.get_mut(id) else { return };
         let stale = hosted.sourcing.clone();
         hosted.sourcing.retry(cx.now(), cx.rng());
-        self.starts_again(&stale, effects);
+        self.restart(&stale, effects);
     }
 
     /// Asks the origin for a consumer.
@@ -287,7 +287,9 @@ impl Sourcings {
         };
         let start = match sourcing.kind() {
             Kind::Mirror => stream.mirror_start(sourcing.source()),
-            Kind::Source if sourcing.is_anew() => stream.source_start(sourcing.source(), true),
+            Kind::Source if sourcing.is_origin_recreated() => {
+                stream.source_start(sourcing.source(), true)
+            }
             Kind::Source => {
                 let known = stream.position(id);
                 if let Some(position) = known {

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::sourcing::{Answered, Incoming, Kind, Phase, Received};
+use crate::jetstream::sourcing::{Incoming, Kind, Phase, Received, ResponseOutcome};
 use crate::jetstream::stream::{Arrival, StreamCommand};
 use crate::nats::Message;
 use crate::server::cluster::Cluster;
@@ -26,7 +26,7 @@ impl LedStream<'_> {
         let HostedStream { name, stream, group, sourcings, .. } = &mut *self.0;
         let Some(hosted) = sourcings.get_mut(id) else { return };
         if let Phase::Asking { .. } = hosted.sourcing.phase() {
-            return sourcings.answered(cx, stream.store().last_seq(), id, message, effects);
+            return sourcings.handle_response(cx, stream.store().last_seq(), id, message, effects);
         }
         match hosted.sourcing.receive(cx.now(), message, cx.rng()) {
             Received::Nothing => {}
@@ -36,7 +36,7 @@ impl LedStream<'_> {
                 if hosted.proposed <= applied {
                     effects.push(Effect::Publish(reply));
                 } else {
-                    hosted.owed.push_back((hosted.proposed, reply));
+                    hosted.flow_replies.push_back((hosted.proposed, reply));
                 }
             }
             Received::Lost => {
@@ -45,11 +45,13 @@ impl LedStream<'_> {
                 sourcings.retry(cx, id, &mut caused);
                 effects.push(Effect::Within(note, caused));
             }
-            Received::Take(incoming) => self.take_from_origin(cx, cluster, id, &incoming, effects),
+            Received::Accept(incoming) => {
+                self.check_from_origin(cx, cluster, id, &incoming, effects)
+            }
         }
     }
 
-    fn take_from_origin(
+    fn check_from_origin(
         &mut self,
         cx: &mut Context<'_>,
         cluster: &Cluster,
@@ -65,25 +67,27 @@ impl LedStream<'_> {
         let wanted = may_be_wanted(cluster, cx.now(), consumers);
         let (now, domain) = (cluster.wall(cx.now()), cluster.domain());
         let arrival = Arrival { now, replicated: next.is_some(), domain, wanted: &wanted };
-        let taken = match sourcing.kind() {
-            Kind::Mirror => stream.take_copy(leader, incoming, arrival, cx.rng()).map(Some),
-            Kind::Source => stream.take_sourced(leader, incoming, arrival, cx.rng()),
+        let decision = match sourcing.kind() {
+            Kind::Mirror => stream.check_mirrored(leader, incoming, arrival, cx.rng()).map(Some),
+            Kind::Source => stream.check_sourced(leader, incoming, arrival, cx.rng()),
         };
         let seq = incoming.seq;
-        let what = match &taken {
-            Ok(Some(_)) => SourcingNote::Taken { seq },
+        let what = match &decision {
+            Ok(Some(_)) => SourcingNote::Accepted { seq },
             Ok(None) => SourcingNote::Duplicate { seq },
-            Err(error) => SourcingNote::NotTaken { seq, description: (&*error.description).into() },
+            Err(error) => {
+                SourcingNote::NotAccepted { seq, description: (&*error.description).into() }
+            }
         };
-        let is_stored = matches!(taken, Ok(Some(_)));
+        let is_stored = matches!(decision, Ok(Some(_)));
         *proposed = next.filter(|_| is_stored).unwrap_or(*proposed);
-        if taken.is_err() {
-            sourcing.not_taken(seq);
+        if decision.is_err() {
+            sourcing.reject(seq);
         }
         let note = note_sourcing(name, sourcing, what);
         let mut caused = Effects::new();
-        match taken {
-            Ok(Some(command)) => caused.push(Effect::Command(Arc::clone(name), command)),
+        match decision {
+            Ok(Some(command)) => caused.push(Effect::ProposeStream(Arc::clone(name), command)),
             Ok(None) => {}
             Err(_) => sourcings.retry(cx, id, &mut caused),
         }
@@ -93,7 +97,7 @@ impl LedStream<'_> {
 
 impl Sourcings {
     /// Handles the origin's answer to the request for a consumer. `last`: the last sequence of the stream.
-    fn answered(
+    fn handle_response(
         &mut self,
         cx: &mut Context<'_>,
         last: u64,
@@ -103,13 +107,13 @@ impl Sourcings {
     ) {
         let stream = Arc::clone(&self.of);
         let Some(hosted) = self.get_mut(id) else { return };
-        let (what, skips_to) = match hosted.sourcing.answered(cx.now(), message, cx.rng()) {
-            Answered::Nothing => return,
-            Answered::Refused(error) => {
+        let (what, skips_to) = match hosted.sourcing.handle_response(cx.now(), message, cx.rng()) {
+            ResponseOutcome::Nothing => return,
+            ResponseOutcome::Refused(error) => {
                 let (err_code, description) = (error.err_code, (&*error.description).into());
                 (SourcingNote::Refused { err_code, description }, None)
             }
-            Answered::Following { consumer, after } => {
+            ResponseOutcome::Following { consumer, after } => {
                 // The origin has no messages there any more, or was not asked for them.
                 let skips = hosted.sourcing.kind() == Kind::Mirror && after > last;
                 (SourcingNote::Following { consumer, after }, skips.then_some(after))
@@ -119,7 +123,7 @@ impl Sourcings {
         let note = note_sourcing(&stream, &hosted.sourcing, what);
         let mut caused = vec![self.listen(id)];
         if let Some(to) = skips_to {
-            caused.push(Effect::Command(Arc::clone(&stream), StreamCommand::Skip { to }));
+            caused.push(Effect::ProposeStream(Arc::clone(&stream), StreamCommand::Skip { to }));
         }
         if follows {
             caused.push(Effect::OfferDirect(Arc::clone(&stream)));
@@ -129,10 +133,10 @@ impl Sourcings {
     }
 
     /// Sends the replies to origins that have waited for an entry of the stream's log to be applied.
-    pub(super) fn owed_until(&mut self, index: u64, effects: &mut Effects) {
+    pub(super) fn release_flow_replies(&mut self, index: u64, effects: &mut Effects) {
         for hosted in self.iter_mut() {
-            while hosted.owed.front().is_some_and(|(waits_for, _)| *waits_for <= index) {
-                if let Some((_, reply)) = hosted.owed.pop_front() {
+            while hosted.flow_replies.front().is_some_and(|(waits_for, _)| *waits_for <= index) {
+                if let Some((_, reply)) = hosted.flow_replies.pop_front() {
                     effects.push(Effect::Publish(reply));
                 }
             }

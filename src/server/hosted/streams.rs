@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::nats::api::Storage;
 use crate::server::Context;
 use crate::server::cluster::{Asset, Cluster};
-use crate::server::group::{GroupRaft, GroupState, Member};
+use crate::server::raft_member::{GroupRaft, GroupState, Member};
 
 use super::{
     ConsumerId, Effect, Effects, HostedConsumer, HostedStream, LedStream, LocalConsumer, StoreEvent,
@@ -85,7 +85,7 @@ impl Streams {
         effects: &mut Effects,
     ) {
         if let Some(made) = subject.strip_prefix("$JS.API.CONSUMER.RESET.") {
-            self.all.values_mut().for_each(|stream| stream.sourcings.consumer_made(cx, made));
+            self.all.values_mut().for_each(|stream| stream.sourcings.consumer_created(cx, made));
         }
         if grows && subject.starts_with("$JS.") {
             for stream in self.all.values_mut() {
@@ -168,7 +168,7 @@ impl Streams {
                 stream.stream.catch_up(*state, cluster.wall(cx.now()));
                 stream.arm_expiry(cx, cluster);
                 // Consumers led here have a different store now.
-                effects.push(Effect::Consumers(name, StoreEvent::Replaced));
+                effects.push(Effect::NotifyConsumers(name, StoreEvent::Replaced));
             }
             (GroupState::Consumer(state), Some(consumer)) => {
                 let Some(mut local) = stream.consumer(&consumer) else { return };

@@ -240,7 +240,7 @@ impl MetaState {
                 self.begin_move(stream, consumer.as_ref(), to)
             }
             MetaCommand::Step { stream, consumer, number, step } => {
-                self.move_on(stream, consumer.as_ref(), *number, step)
+                self.apply_move_step(stream, consumer.as_ref(), *number, step)
             }
             MetaCommand::Replace { stream, consumer, from, to } => {
                 self.replace_only(stream, consumer.as_ref(), *from, *to)

@@ -90,14 +90,14 @@ impl MetaState {
 
     /// Applies a step of a move. Returns false, and does nothing, if another move has begun or the step was
     /// done before.
-    pub(crate) fn move_on(
+    pub(crate) fn apply_move_step(
         &mut self,
         stream: &str,
         consumer: Option<&Arc<str>>,
         number: u64,
         step: &MoveStep,
     ) -> bool {
-        if *step == MoveStep::Finish && consumer.is_none() && !self.consumers_are_there(stream) {
+        if *step == MoveStep::Finish && consumer.is_none() && !self.consumers_have_moved(stream) {
             return false;
         }
         let Some((peers, group, desired)) = self.home(stream, consumer) else { return false };
@@ -122,7 +122,7 @@ impl MetaState {
     }
 
     /// Returns whether all consumers of a stream live on servers that the stream moves to.
-    fn consumers_are_there(&self, stream: &str) -> bool {
+    fn consumers_have_moved(&self, stream: &str) -> bool {
         let Some(known) = self.get(stream) else { return false };
         let Some(to) = &known.desired else { return false };
         let mut homes = known.consumers.values().map(|consumer| &consumer.peers);

@@ -30,7 +30,7 @@ pub enum SourcingNote {
     /// Messages were lost on the way.
     Lost,
     /// A message was received and will be stored.
-    Taken {
+    Accepted {
         /// Its sequence in the origin.
         seq: u64,
     },
@@ -40,7 +40,7 @@ pub enum SourcingNote {
         seq: u64,
     },
     /// A message was received that cannot be stored.
-    NotTaken {
+    NotAccepted {
         /// Its sequence in the origin.
         seq: u64,
         /// The reason.
@@ -54,7 +54,7 @@ impl SourcingNote {
     /// Returns the origin's sequence of the message it is about, if it is about one.
     pub fn seq(&self) -> Option<u64> {
         match self {
-            Self::Taken { seq } | Self::Duplicate { seq } | Self::NotTaken { seq, .. } => {
+            Self::Accepted { seq } | Self::Duplicate { seq } | Self::NotAccepted { seq, .. } => {
                 Some(*seq)
             }
             _ => None,
@@ -68,7 +68,7 @@ impl Fold for SourcingNote {
         match self {
             Self::Following { after, .. } => digest.word(*after),
             Self::Refused { err_code, .. } => digest.word(u64::from(*err_code)),
-            Self::Taken { seq } | Self::Duplicate { seq } | Self::NotTaken { seq, .. } => {
+            Self::Accepted { seq } | Self::Duplicate { seq } | Self::NotAccepted { seq, .. } => {
                 digest.word(*seq);
             }
             Self::Asked | Self::NoAnswer | Self::Stalled | Self::Lost | Self::Ended => {}

@@ -11,7 +11,7 @@ use crate::nats::subject::{has_no_empty_token, is_literal, is_valid_pattern, mat
 use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
 
 use super::domain::domain_free;
-use super::traces::TOO_LARGE;
+use super::stream_traces::TOO_LARGE;
 use super::{Change, Context, Target, Timer};
 use crate::server::{Frame, Note, ServerConfig};
 
@@ -195,7 +195,7 @@ impl Clients {
         match op {
             ClientOp::Connect(options) => {
                 if options.no_responders && !options.headers {
-                    complain(cx, conn, "no responders requires headers support");
+                    send_error(cx, conn, "no responders requires headers support");
                     return self.disconnect(cx, conn);
                 }
                 client.options = *options;
@@ -217,7 +217,7 @@ impl Clients {
             }
             ClientOp::Sub { subject, queue, sid } => {
                 if !is_valid_pattern(&subject) || queue.as_deref() == Some("_sys_") {
-                    complain(cx, conn, "Invalid Subject");
+                    send_error(cx, conn, "Invalid Subject");
                     return Vec::new();
                 }
                 if verbose {
@@ -285,7 +285,7 @@ impl Clients {
         }
         let valid = is_literal(&message.subject) && has_no_empty_token(&message.subject);
         if options.pedantic && !valid {
-            complain(cx, conn, "Invalid Publish Subject");
+            send_error(cx, conn, "Invalid Publish Subject");
         }
         Ok((options.no_responders, options.echo))
     }
@@ -298,13 +298,13 @@ impl Clients {
         violation: &Violation,
     ) -> Vec<Change> {
         if let Some(error) = &violation.error {
-            complain(cx, conn, error);
+            send_error(cx, conn, error);
         }
         if violation.closes { self.disconnect(cx, conn) } else { Vec::new() }
     }
 
     /// Sends a client the status 503 (no responders), if it subscribes to the reply subject of its message.
-    pub(crate) fn tell_no_responders(&self, cx: &mut Context<'_>, conn: ConnId, message: &Message) {
+    pub(crate) fn send_no_responders(&self, cx: &mut Context<'_>, conn: ConnId, message: &Message) {
         let Some(reply) = &message.reply else { return };
         let Some(client) = self.all.get(&conn) else { return };
         let waits =
@@ -350,6 +350,6 @@ impl ClientConn {
 }
 
 /// Sends a client an error.
-fn complain(cx: &mut Context<'_>, conn: ConnId, text: &str) {
+fn send_error(cx: &mut Context<'_>, conn: ConnId, text: &str) {
     cx.send(conn, Frame::Server(ServerOp::Err(text.into())));
 }

@@ -54,7 +54,7 @@ impl Leaf {
     }
 
     /// Returns whether interest in these subjects is never sent to the other side.
-    pub(super) fn conceals(&self, subject: &str) -> bool {
+    pub(super) fn hides_interest(&self, subject: &str) -> bool {
         self.other_domain && OTHER_DOMAIN.iter().any(|denied| is_subset(subject, denied))
             || self.deny_in.iter().any(|denied| is_subset(subject, denied))
     }
@@ -81,7 +81,7 @@ impl Router {
     /// Returns a subject without this server's own domain: `$JS.<domain>.API.STREAM.INFO.S` is
     /// `$JS.API.STREAM.INFO.S`, `$JS.<domain>.API.$KV.b.k` is `$KV.b.k`. `None` if it is neither.
     pub(super) fn without_domain(&self, subject: &str) -> Option<Subject> {
-        let rest = behind_domain(subject, self.config.domain.as_deref())?;
+        let rest = strip_domain(subject, self.config.domain.as_deref())?;
         let is_offered = OFFERED.iter().any(|offered| matches(offered, rest));
         is_offered.then(|| own_subject(rest).into())
     }
@@ -89,11 +89,11 @@ impl Router {
 
 /// Returns the subject of an API request or a bucket without the domain, as the server itself sees it.
 pub(crate) fn domain_free(subject: &str, domain: Option<&str>) -> String {
-    behind_domain(subject, domain).map_or_else(|| subject.to_owned(), own_subject)
+    strip_domain(subject, domain).map_or_else(|| subject.to_owned(), own_subject)
 }
 
 /// Returns the rest of a subject that begins with the prefix of this domain's API.
-fn behind_domain<'a>(subject: &'a str, domain: Option<&str>) -> Option<&'a str> {
+fn strip_domain<'a>(subject: &'a str, domain: Option<&str>) -> Option<&'a str> {
     subject.strip_prefix("$JS.")?.strip_prefix(domain?)?.strip_prefix(".API.")
 }
 

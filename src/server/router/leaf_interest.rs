@@ -17,9 +17,9 @@ use super::{Context, Key, Router, Target};
 impl Router {
     /// Returns the weight of an interest for the other side of a leaf connection: the number of members of
     /// a queue group, or 1; 0 if the other side is not told.
-    fn to_tell(&self, conn: ConnId, leaf: &Leaf, key: &Key) -> u32 {
+    fn leaf_weight(&self, conn: ConnId, leaf: &Leaf, key: &Key) -> u32 {
         let (subject, queue) = key;
-        if leaf.conceals(subject) {
+        if leaf.hides_interest(subject) {
             return 0;
         }
         let mut sum = self.local.get(key).copied().unwrap_or(0);
@@ -45,19 +45,19 @@ impl Router {
     }
 
     /// Sends a changed interest to all leaf connections for which it has changed.
-    pub(super) fn tell_leafs(&mut self, cx: &mut Context<'_>, key: &Key) {
+    pub(super) fn broadcast_leaf_interest(&mut self, cx: &mut Context<'_>, key: &Key) {
         if self.leafs.is_empty() {
             return;
         }
         let conns: Vec<ConnId> = self.leafs.keys().copied().collect();
         for conn in conns {
-            self.tell_leaf(cx, conn, key);
+            self.send_leaf_interest(cx, conn, key);
         }
     }
 
-    fn tell_leaf(&mut self, cx: &mut Context<'_>, conn: ConnId, key: &Key) {
+    fn send_leaf_interest(&mut self, cx: &mut Context<'_>, conn: ConnId, key: &Key) {
         let Some(leaf) = self.leafs.get(&conn).filter(|leaf| leaf.introduced) else { return };
-        let weight = self.to_tell(conn, leaf, key);
+        let weight = self.leaf_weight(conn, leaf, key);
         if leaf.sent.get(key).copied().unwrap_or(0) == weight {
             return;
         }
@@ -74,7 +74,7 @@ impl Router {
     }
 
     /// Sends all relevant interest over a new leaf connection.
-    pub(super) fn tell_leaf_all(&mut self, cx: &mut Context<'_>, conn: ConnId) {
+    pub(super) fn send_all_leaf_interest(&mut self, cx: &mut Context<'_>, conn: ConnId) {
         let mut keys: BTreeSet<Key> = self.offers().into_iter().collect();
         keys.extend(self.local.keys().cloned());
         for route in self.routes.all.values() {
@@ -84,7 +84,7 @@ impl Router {
             keys.extend(leaf.interest.keys().cloned());
         }
         for key in &keys {
-            self.tell_leaf(cx, conn, key);
+            self.send_leaf_interest(cx, conn, key);
         }
     }
 
@@ -107,9 +107,9 @@ impl Router {
         self.interest.change(&key.0, key.1.as_deref(), &Target::Leaf(conn), before, weight);
         if !is_spoke {
             // The interest of another cluster's leaf nodes here concerns the other servers of this cluster.
-            self.routes.tell_all(cx, &self.leafs_op(&cluster, key));
+            self.routes.broadcast(cx, &self.leafs_op(&cluster, key));
         }
-        self.tell_leafs(cx, key);
+        self.broadcast_leaf_interest(cx, key);
         Some(weight > before)
     }
 

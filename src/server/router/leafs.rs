@@ -58,7 +58,7 @@ pub struct LeafView<'a> {
 
 /// The current dial to a hub, and the index of the server to dial next.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Dialling {
+pub(super) struct HubDial {
     conn: Option<ConnId>,
     next: usize,
 }
@@ -88,11 +88,11 @@ impl Router {
         let conn = cx.dial(*server, LEAF_PORT);
         dialling.conn = Some(conn);
         dialling.next += 1;
-        cx.set_timer(DIAL_TIMEOUT, Timer::LeafLate(remote, conn));
+        cx.set_timer(DIAL_TIMEOUT, Timer::LeafDialTimeout(remote, conn));
     }
 
     /// Gives up an unanswered dial to a hub's server, and dials the next one.
-    pub(crate) fn leaf_late(&mut self, cx: &mut Context<'_>, remote: usize, conn: ConnId) {
+    pub(crate) fn dial_timed_out(&mut self, cx: &mut Context<'_>, remote: usize, conn: ConnId) {
         let Some(dialling) = self.dialling.get_mut(&remote) else { return };
         if dialling.conn == Some(conn) {
             dialling.conn = None;
@@ -190,7 +190,7 @@ impl Router {
     }
 
     /// Handles what the other side of a leaf connection says about itself and its interest.
-    pub(crate) fn leaf_op(
+    pub(crate) fn handle_leaf_op(
         &mut self,
         cx: &mut Context<'_>,
         conn: ConnId,

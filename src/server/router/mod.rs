@@ -8,15 +8,15 @@ mod clients;
 mod domain;
 mod leaf_interest;
 mod leafs;
-mod member;
 mod origin;
 mod peers;
+mod queue_group;
 mod routes;
 mod routing;
+mod stream_traces;
 #[cfg(test)]
 mod tests;
 mod trace;
-mod traces;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -121,12 +121,12 @@ pub struct Router {
     /// Connections to servers of other clusters.
     leafs: BTreeMap<ConnId, leafs::Leaf>,
     /// The hubs that are being dialled.
-    dialling: BTreeMap<usize, leafs::Dialling>,
+    dialling: BTreeMap<usize, leafs::HubDial>,
     interest: Interest<Target>,
     /// The interest of this server's own clients and streams, as sent to the other servers.
     local: BTreeMap<Key, u32>,
     /// Traces of messages that wait for streams.
-    pub(super) traces: traces::Traces,
+    pub(super) traces: stream_traces::Traces,
     /// True if the server shuts down, and dials no longer.
     pub(crate) is_stopping: bool,
     /// True if it has left its Raft groups, and no longer responds to other servers.
@@ -148,7 +148,7 @@ impl Router {
             dialling: BTreeMap::new(),
             interest: Interest::default(),
             local: BTreeMap::new(),
-            traces: traces::Traces::default(),
+            traces: stream_traces::Traces::default(),
             is_stopping: false,
             has_left: false,
         }
@@ -223,7 +223,7 @@ impl Router {
     /// Announces to the other servers that this one stops.
     pub(super) fn say_goodbye(&mut self, cx: &mut Context<'_>) {
         let message = Message::new(format!("$SYS.SERVER.{}.SHUTDOWN", self.id), "");
-        self.routes.tell_all(cx, &RouteOp::system(message));
+        self.routes.broadcast(cx, &RouteOp::system(message));
         self.has_left = true;
     }
 
@@ -244,7 +244,7 @@ impl Router {
         };
         *pings_out += 1;
         if *pings_out > most {
-            return self.give_up(cx, conn);
+            return self.close_stale(cx, conn);
         }
         cx.send(conn, frame);
         cx.set_timer(every, Timer::Ping(conn));
@@ -252,7 +252,7 @@ impl Router {
     }
 
     /// Closes a connection whose other end is silent.
-    fn give_up(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Vec<Change> {
+    fn close_stale(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Vec<Change> {
         if self.clients.contains_key(&conn) {
             cx.send(conn, Frame::Server(ServerOp::Err("Stale Connection".into())));
         }
@@ -280,7 +280,7 @@ impl Router {
             }
             Change::Route(key, target, before, weight) => {
                 self.interest.change(&key.0, key.1.as_deref(), &target, before, weight);
-                self.tell_leafs(cx, &key);
+                self.broadcast_leaf_interest(cx, &key);
                 (key, false)
             }
             Change::Leaf(conn, key, weight) => {
@@ -296,7 +296,7 @@ impl Router {
                 return None;
             }
             Change::LeafReady(conn) => {
-                self.tell_leaf_all(cx, conn);
+                self.send_all_leaf_interest(cx, conn);
                 return None;
             }
             Change::LeafGone(conn, retry) => {
@@ -316,7 +316,7 @@ impl Router {
         // For plain interest only the first subscription counts, for a queue group every member.
         if *count == 1 || queue.is_some() {
             let weight = *count;
-            self.tell_interest(cx, key, weight);
+            self.broadcast_interest(cx, key, weight);
         }
     }
 
@@ -333,14 +333,14 @@ impl Router {
             self.local.remove(key);
         }
         if weight == 0 || queue.is_some() {
-            self.tell_interest(cx, key, weight);
+            self.broadcast_interest(cx, key, weight);
         }
         Some(())
     }
 
     /// Sends the interest of this server's own clients and streams to the other servers.
-    fn tell_interest(&mut self, cx: &mut Context<'_>, key: &Key, weight: u32) {
-        self.routes.tell_all(cx, &RouteOp::interest(key.clone(), weight, None));
-        self.tell_leafs(cx, key);
+    fn broadcast_interest(&mut self, cx: &mut Context<'_>, key: &Key, weight: u32) {
+        self.routes.broadcast(cx, &RouteOp::interest(key.clone(), weight, None));
+        self.broadcast_leaf_interest(cx, key);
     }
 }

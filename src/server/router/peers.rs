@@ -13,7 +13,7 @@ const GIVEN_UP: Span = Span::secs(195);
 
 /// The time since when a server is disconnected, and whether it announced that.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Away {
+pub(super) struct Disconnection {
     since: Time,
     said_goodbye: bool,
 }
@@ -21,11 +21,11 @@ pub(super) struct Away {
 impl Routes {
     /// Handles another server's announcement that it stops.
     pub(crate) fn goodbye(&mut self, now: Time, peer: ProcId) {
-        self.away.insert(peer, Away { since: now, said_goodbye: true });
+        self.away.insert(peer, Disconnection { since: now, said_goodbye: true });
     }
 
     pub(super) fn disconnected(&mut self, now: Time, peer: ProcId) {
-        self.away.entry(peer).or_insert(Away { since: now, said_goodbye: false });
+        self.away.entry(peer).or_insert(Disconnection { since: now, said_goodbye: false });
     }
 
     /// Returns whether a server of the cluster counts as offline: one that stopped does at once, one that

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::kernel::{ConnId, ProcId, Span};
 use crate::server::{Frame, ROUTE_PORT, RouteOp};
 
-use super::peers::Away;
+use super::peers::Disconnection;
 use super::{Change, Context, Key, ROUTE_PING, Router, Target, Timer};
 
 /// The delay before a lost route is dialled again.
@@ -60,7 +60,7 @@ pub(crate) struct Routes {
     pub(super) me: ProcId,
     pub(super) all: BTreeMap<ProcId, Route>,
     /// Servers of the cluster that were connected and no longer are.
-    pub(super) away: BTreeMap<ProcId, Away>,
+    pub(super) away: BTreeMap<ProcId, Disconnection>,
 }
 
 impl Routes {
@@ -161,7 +161,7 @@ impl Routes {
     }
 
     /// Sends to all other servers of the cluster.
-    pub(crate) fn tell_all(&self, cx: &mut Context<'_>, op: &RouteOp) {
+    pub(crate) fn broadcast(&self, cx: &mut Context<'_>, op: &RouteOp) {
         for route in self.all.values() {
             cx.send(route.conn, Frame::Route(op.clone()));
         }

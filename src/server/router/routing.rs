@@ -15,7 +15,7 @@ use crate::server::{Account, Note, RouteOp};
 use super::domain::{DOMAIN_QUEUE, Refusal};
 use super::leafs::send_leaf;
 use super::trace::Traced;
-use super::{Context, Origin, Router, Target, member};
+use super::{Context, Origin, Router, Target, queue_group};
 
 /// The recipients of a message behind another server.
 #[derive(Debug, Default)]
@@ -77,14 +77,14 @@ impl Routing<'_> {
     pub(crate) fn next(&mut self, router: &Router, rng: &mut Rng) -> Option<&Target> {
         let Self { origin, is_mapped, chosen, interested, seen, closed, forwards } = self;
         let (origin, is_mapped) = (*origin, *is_mapped);
-        let may_get = |target: &Target| match target {
+        let may_route = |target: &Target| match target {
             Target::Leaf(conn) if closed.contains(conn) => false,
-            target => router.may_get(target, origin, is_mapped),
+            target => router.may_route(target, origin, is_mapped),
         };
         let plain = if chosen.is_none_or(|(_, plain)| plain) { &interested.plain[..] } else { &[] };
         while let Some(target) = plain.get(seen.0) {
             seen.0 += 1;
-            if !may_get(target) {
+            if !may_route(target) {
                 continue;
             }
             match forwards.to(target) {
@@ -97,8 +97,8 @@ impl Routing<'_> {
             if chosen.is_some_and(|(queues, _)| !queues.contains(queue)) {
                 continue;
             }
-            let may = |member: &Target| may_get(member) && !member.is_own_echo(origin);
-            let Some(chosen) = member::choose(members, origin, rng, may) else { continue };
+            let may = |member: &Target| may_route(member) && !member.is_own_echo(origin);
+            let Some(chosen) = queue_group::choose(members, origin, rng, may) else { continue };
             match forwards.to(chosen) {
                 Some(forward) => forward.queues.push(Arc::clone(queue)),
                 None => return Some(chosen),
@@ -172,19 +172,19 @@ impl Router {
         for (peer, Forward { plain, queues }) in routes {
             let (account, origin) = (Account::Global, origin.leaf_cluster().cloned());
             let to = (*to != message.subject).then(|| Arc::clone(to));
-            let message = self.passed_on(wall, trace, &Target::Route(peer), message);
+            let message = self.with_hop(wall, trace, &Target::Route(peer), message);
             let op = RouteOp::Message { account, message, to, queues, plain, origin };
             self.routes.send(cx, peer, op);
         }
         for (conn, Forward { plain, queues }) in leafs {
-            let message = self.passed_on(wall, trace, &Target::Leaf(conn), message);
+            let message = self.with_hop(wall, trace, &Target::Leaf(conn), message);
             send_leaf(cx, conn, to, message, (plain, queues));
         }
         count
     }
 
     /// Returns whether a message from this origin may go to a target.
-    pub(super) fn may_get(&self, target: &Target, origin: Origin<'_>, is_mapped: bool) -> bool {
+    pub(super) fn may_route(&self, target: &Target, origin: Origin<'_>, is_mapped: bool) -> bool {
         match (target, origin) {
             // A message from a route is not forwarded over another one.
             (Target::Route(_) | Target::RouteLeaf(..), Origin::Route { .. }) => false,
@@ -228,7 +228,7 @@ impl Router {
                 });
             if let Refusal::Denied(pattern) = refusal
                 && wanted
-                && self.may_get(&target, origin, false)
+                && self.may_route(&target, origin, false)
             {
                 let (subject, pattern) = (Arc::clone(subject), Arc::clone(pattern));
                 cx.note(Note::Withheld { subject, peer: leaf.peer, pattern });

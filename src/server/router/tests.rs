@@ -33,9 +33,9 @@ fn a_message_from_a_route_is_not_forwarded_over_another_one() {
         let mut router = router();
         router.interest.insert("a", None, stream.clone());
         router.interest.insert("a", None, Target::Route(ProcId(2)));
-        assert_eq!(router.may_get(&stream, origin, false), here);
+        assert_eq!(router.may_route(&stream, origin, false), here);
         let forwarded = matches!(origin, Origin::Internal);
-        assert_eq!(router.may_get(&Target::Route(ProcId(2)), origin, false), forwarded);
+        assert_eq!(router.may_route(&Target::Route(ProcId(2)), origin, false), forwarded);
     }
 }
 

@@ -44,7 +44,7 @@ type End = (Option<u32>, Option<u64>, Option<Arc<str>>);
 pub(crate) type Traced = Option<Box<Trace>>;
 
 /// The error for a message that is only to be traced, and cannot be.
-pub(crate) struct Untraceable;
+pub(crate) struct TraceError;
 
 impl Trace {
     /// Records the mapping of the message's subject, and the service it is for. Returns whether the message
@@ -88,7 +88,7 @@ impl Router {
         message: &Message,
         origin: Origin<'_>,
         error: Option<&str>,
-    ) -> Result<Traced, Untraceable> {
+    ) -> Result<Traced, TraceError> {
         let Some(headers) = &message.headers else { return Ok(None) };
         let dest = headers.get(TRACE_DEST).map(str::trim_end);
         let Some(dest) = dest.filter(|dest| *dest != TRACE_DISABLED) else { return Ok(None) };
@@ -101,7 +101,7 @@ impl Router {
         let only = headers.get(TRACE_ONLY).unwrap_or_default().trim_end();
         let only = ["1", "true", "on"].iter().any(|yes| only.eq_ignore_ascii_case(yes));
         if !is_literal(dest) || !has_no_empty_token(dest) || dest.contains([' ', '\t']) {
-            return if only { Err(Untraceable) } else { Ok(None) };
+            return if only { Err(TraceError) } else { Ok(None) };
         }
         let request = TracedMessage { header: all(headers), msgsize: message.size() };
         let mut trace = Trace {
@@ -179,7 +179,7 @@ impl Router {
     }
 
     /// Returns a message as it is sent to another server: with the name of the hop, if it is traced.
-    pub(super) fn passed_on(
+    pub(super) fn with_hop(
         &self,
         now: Time,
         trace: &mut Traced,

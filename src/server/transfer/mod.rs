@@ -32,7 +32,7 @@ pub(super) struct Transfers {
 
 impl Transfers {
     /// Handles the timeout of a transfer.
-    pub(super) fn late(&mut self, server: &mut ServerParts<'_>, key: &Subject) {
+    pub(super) fn time_out(&mut self, server: &mut ServerParts<'_>, key: &Subject) {
         match self.sendings.get_mut(key) {
             Some(sending) if sending.listener == Listener::Awaited => {
                 sending.listener = Listener::GivenUp;

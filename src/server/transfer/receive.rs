@@ -8,7 +8,7 @@ use bytes::Bytes;
 
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::backup::{Backup, BackupError};
-use crate::jetstream::consumer::{Admitted, Surroundings, admit};
+use crate::jetstream::consumer::{Admission, AdmissionContext, admit};
 use crate::kernel::{ConnId, Time, TimerId};
 use crate::nats::api::response::Restorable;
 use crate::nats::api::{
@@ -17,7 +17,7 @@ use crate::nats::api::{
 use crate::nats::{Message, Subject};
 use crate::server::Timer;
 use crate::server::answer::answer;
-use crate::server::cluster::Place;
+use crate::server::cluster::Placement;
 use crate::server::hosted::{Effect, ServerParts};
 use crate::server::meta::{Assignment, ConsumerAssignment, MetaCommand, Requester};
 use crate::server::router::{Change, Target};
@@ -59,7 +59,7 @@ impl Transfers {
     }
 
     /// Handles a chunk.
-    pub(in crate::server) fn chunk_came(
+    pub(in crate::server) fn receive_chunk(
         &mut self,
         server: &mut ServerParts<'_>,
         key: &Subject,
@@ -121,14 +121,14 @@ impl Receiving {
         }
         let wrong = |why: ApiError| ApiError::restore_failed(&why.description);
         let place = cluster.place(cx.rng(), &config).map_err(wrong)?;
-        let Place { peers, group, preferred } = place;
+        let Placement { peers, group, preferred } = place;
         let (created, consumers) = (cx.now(), Arc::default());
         let mut assignment = Assignment { config, created, peers, group, desired: None, consumers };
         let mut consumers = BTreeMap::new();
         for saved in &content.consumers {
             let config = admitted(&assignment.config, &saved.config, &consumers).map_err(wrong)?;
             let place = cluster.place_consumer(cx.now(), cx.rng(), &config, &assignment);
-            let Place { peers, group, .. } = place.map_err(wrong)?;
+            let Placement { peers, group, .. } = place.map_err(wrong)?;
             let config = Arc::new(config);
             let consumer = ConsumerAssignment { config, created, peers, group, desired: None };
             consumers.insert(saved.config.name.as_str().into(), consumer);
@@ -146,7 +146,7 @@ fn admitted(
     others: &BTreeMap<Arc<str>, ConsumerAssignment>,
 ) -> Result<ConsumerConfig, ApiError> {
     let others: Vec<&ConsumerConfig> = others.values().map(|other| &*other.config).collect();
-    let around = Surroundings {
+    let around = AdmissionContext {
         stream,
         existing: None,
         others: &others,
@@ -155,7 +155,7 @@ fn admitted(
     };
     let request = ConsumerCreateRequest { config: config.clone(), ..Default::default() };
     match admit(request, around)? {
-        Admitted::Create(config) | Admitted::Update(config) => Ok(config),
+        Admission::Create(config) | Admission::Update(config) => Ok(config),
     }
 }
 
@@ -181,12 +181,12 @@ mod tests {
         let acknowledged = chunk.clone().with_reply("ack");
         effects.clear();
         let server = &mut ServerParts { cx: &mut cx, cluster, streams, effects: &mut effects };
-        transfers.chunk_came(server, &key, &acknowledged);
+        transfers.receive_chunk(server, &key, &acknowledged);
         assert!(matches!(&effects[..], [Effect::Publish(ack)] if *ack.subject == *"ack"));
         assert_eq!(cx.timers.len(), 1);
         effects.clear();
         let server = &mut ServerParts { cx: &mut cx, cluster, streams, effects: &mut effects };
-        transfers.chunk_came(server, &key, &chunk);
+        transfers.receive_chunk(server, &key, &chunk);
         assert!(matches!(&effects[..], [Effect::Interest(_), Effect::AdviseTransfer(..)]));
         assert!(transfers.receivings.is_empty() && cx.timers.is_empty());
     }

@@ -121,7 +121,7 @@ impl Transfers {
         server.effects.push(Effect::Respond(requester.clone(), answer));
         server.effects.push(Effect::AdviseTransfer(stream, asker, begun));
         server.effects.push(Effect::Interest(vec![subscribe]));
-        server.effects.push(Effect::Transfer(key));
+        server.effects.push(Effect::ResumeTransfer(key));
     }
 
     /// Continues when all messages of a transfer are on their way.
@@ -155,7 +155,7 @@ impl Transfers {
             }
         }
         sending.busy = true;
-        server.effects.push(Effect::Transfer(Arc::clone(key)));
+        server.effects.push(Effect::ResumeTransfer(Arc::clone(key)));
     }
 
     /// Ends a transfer with an empty message, whether everything was sent or not.

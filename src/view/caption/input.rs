@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::client::{Activity, Answer, Call, Client, Draft, Task};
 use crate::console::capitalized;
 use crate::jetstream::raft::ElectionBias;
-use crate::kernel::{CloseReason, EventKind, Loss, ProcId, Trap};
+use crate::kernel::{CloseReason, EventKind, Loss, OneShotFault, ProcId};
 use crate::server::{Condition, Record};
 use crate::view::base::format::{count, link_properties};
 use crate::view::base::names::Names;
@@ -76,19 +76,19 @@ pub(super) fn from_outside(names: Names<'_>, event: &Event) -> Caption {
             let out = out.text("The link between ").who(names, me).text(" and ").who(names, *peer);
             out.text(&format!(" now takes {}", link_properties(spec)))
         }
-        EventKind::TrapSet { trap: Trap::Lose } => out
+        EventKind::OneShotSet { one_shot: OneShotFault::Lose } => out
             .fault()
             .text("The next ack to or from ")
             .who(names, me)
             .text(" will get lost"),
-        EventKind::TrapSet { trap: Trap::Twice } => {
+        EventKind::OneShotSet { one_shot: OneShotFault::Twice } => {
             out.fault().who(names, me).text(" will publish its next message twice")
         }
-        EventKind::TrapSet { trap: Trap::Crash } => out
+        EventKind::OneShotSet { one_shot: OneShotFault::Crash } => out
             .fault()
             .who(names, me)
             .text(" will be killed after it appends the next message, before it replies"),
-        EventKind::TrapsCleared => {
+        EventKind::OneShotsCleared => {
             out.who(names, me).text(" will lose no ack and publish nothing twice")
         }
         EventKind::Endless => out

@@ -67,7 +67,7 @@ pub(super) fn note(about: About<'_>, out: CaptionBuilder, what: &SourcingNote) -
             .text("misses messages of ")
             .code(about.origin)
             .text(", so it asks for a new consumer"),
-        SourcingNote::Taken { seq } => {
+        SourcingNote::Accepted { seq } => {
             let out = about.subject(out.class(Class::Deliver)).text("copies ");
             let out = out.text(&format!("sequence {seq} of ")).code(about.origin);
             out.text(match about.kind {
@@ -80,7 +80,7 @@ pub(super) fn note(about: About<'_>, out: CaptionBuilder, what: &SourcingNote) -
             .text(&format!("skips sequence {seq} of "))
             .code(about.origin)
             .text(": a message with the same Nats-Msg-Id is already stored"),
-        SourcingNote::NotTaken { seq, description } => about
+        SourcingNote::NotAccepted { seq, description } => about
             .subject(out.fault())
             .text(&format!("cannot store sequence {seq} of "))
             .code(about.origin)

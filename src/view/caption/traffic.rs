@@ -83,7 +83,7 @@ pub(super) fn lost(names: Names<'_>, event: &Event, sent: EventId, reason: DropR
         .who(names, sending.place)
         .text(match reason {
             DropReason::LinkCut => ": the link is cut",
-            DropReason::Trap => ": it was chosen to get lost",
+            DropReason::OneShotFault => ": it was chosen to get lost",
             DropReason::PeerGone if is_down(names, event.place) => ": it is down",
             DropReason::PeerGone => ": it has closed the connection",
         })

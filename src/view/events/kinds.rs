@@ -62,8 +62,8 @@ pub(crate) fn of(event: &Event) -> &'static Row {
         EventKind::Removed => row!("removed", 100, step(Input), milestone),
         EventKind::Paused => row!("paused", 100, step(Fault), milestone),
         EventKind::Resumed => row!("resumed", 100, step(Healed), milestone),
-        EventKind::TrapSet { .. } => row!("fault set", 100, step(Fault), milestone),
-        EventKind::TrapsCleared => row!("faults cleared", 100, step(Healed), milestone),
+        EventKind::OneShotSet { .. } => row!("fault set", 100, step(Fault), milestone),
+        EventKind::OneShotsCleared => row!("faults cleared", 100, step(Healed), milestone),
         EventKind::LinkCut { .. } => row!("link cut", 100, step(Fault), milestone),
         EventKind::LinkBlocked { .. } => row!("link blocked", 100, step(Fault), milestone),
         EventKind::LinkHealed { .. } => row!("link healed", 100, step(Healed), milestone),
@@ -144,9 +144,9 @@ const fn of_sourcing(what: &SourcingNote) -> &'static Row {
         SourcingNote::Refused { .. } => row!("origin rejects", 84, step(Refused)),
         SourcingNote::NoAnswer | SourcingNote::Stalled => row!("no contact", 84, step(Refused)),
         SourcingNote::Lost => row!("messages lost", 84, step(Refused), milestone),
-        SourcingNote::Taken { .. } => row!("copied", 71, None),
+        SourcingNote::Accepted { .. } => row!("copied", 71, None),
         SourcingNote::Duplicate { .. } => row!("duplicate", 84, None),
-        SourcingNote::NotTaken { .. } => row!("not copied", 84, step(Refused), milestone),
+        SourcingNote::NotAccepted { .. } => row!("not copied", 84, step(Refused), milestone),
         SourcingNote::Ended => row!("not followed", 77, step(Stream)),
     }
 }

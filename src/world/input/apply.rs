@@ -69,7 +69,7 @@ fn finish_stop(world: &mut World, process: ProcId) -> bool {
     let runs = world.sim.state(process) != Some(ProcState::Down);
     let stopping = runs
         && (world.server(process).is_some_and(|server| server.router().is_stopping)
-            || world.sim.will_hear(process, |input| matches!(input, NodeInput::Stop)));
+            || world.sim.has_queued_input(process, |input| matches!(input, NodeInput::Stop)));
     if stopping {
         world.sim.crash(process, Loss::Memory);
     }
@@ -108,9 +108,9 @@ pub(super) fn is_gone(world: &World, process: ProcId) -> bool {
 }
 
 fn heal_all(world: &mut World) {
-    let trapped = |world: &World| world.sim.traps().next().map(|(process, _)| process);
-    while let Some(process) = trapped(world) {
-        world.sim.clear_traps(process);
+    let next_process = |world: &World| world.sim.one_shots().next().map(|(process, _)| process);
+    while let Some(process) = next_process(world) {
+        world.sim.clear_one_shots(process);
     }
     let mut wrong: Vec<(ProcId, Condition)> = Vec::new();
     for (process, state, server) in world.servers() {

@@ -5,8 +5,8 @@ use serde::Deserialize;
 use crate::jetstream::consumer::ack_subject::AckSubject;
 use crate::jetstream::consumer::command::ConsumerCommand;
 use crate::jetstream::consumer::nanos::nanos;
-use crate::jetstream::consumer::output::{Happening, Output};
-use crate::jetstream::consumer::sequence::Pair;
+use crate::jetstream::consumer::output::{ConsumerEvent, Output};
+use crate::jetstream::consumer::sequence::SequencePair;
 use crate::kernel::Span;
 use crate::nats::Subject;
 use crate::nats::api::{AckPolicy, ConsumerAdvisory};
@@ -70,11 +70,11 @@ impl Leader<'_, '_> {
         let was_full = state.acks.is_full(config.max_ack_pending);
         let all = config.ack_policy != AckPolicy::Explicit;
         if all {
-            if !state.acks.ack_up_to(Pair { dseq, sseq }) {
+            if !state.acks.ack_up_to(SequencePair { dseq, sseq }) {
                 return true;
             }
             state.wakeup.signal_if(was_full);
-            self.cx.happened(Happening::Acked { sseq, all });
+            self.cx.report(ConsumerEvent::Acked { sseq, all });
         } else if let Some(pending) = state.acks.ack(sseq, state.cursor.delivered()) {
             dseq = pending.dseq;
             state.wakeup.signal_if(was_full);
@@ -84,7 +84,7 @@ impl Leader<'_, '_> {
                     let delay = nanos(self.cx.now).saturating_sub(pending.at);
                     self.cx.advise(ConsumerAdvisory::Acked { dseq, sseq, delay, deliveries });
                 }
-                self.cx.happened(Happening::Acked { sseq, all });
+                self.cx.report(ConsumerEvent::Acked { sseq, all });
             }
         }
         self.commit(ConsumerCommand::Acked { dseq, sseq, reply: reply.cloned(), at: self.cx.now });
@@ -101,13 +101,13 @@ impl Leader<'_, '_> {
         }
         self.cx.advise(ConsumerAdvisory::Nak { dseq, sseq, deliveries });
         let Some(delay) = delay(argument) else {
-            self.cx.happened(Happening::Nak { sseq, delay: Span::ZERO });
+            self.cx.report(ConsumerEvent::Nak { sseq, delay: Span::ZERO });
             state.acks.enqueue(sseq);
             state.wakeup.signal();
             return;
         };
         let span = Span(u64::try_from(delay).unwrap_or(0));
-        self.cx.happened(Happening::Nak { sseq, delay: span });
+        self.cx.report(ConsumerEvent::Nak { sseq, delay: span });
         // Its ack wait is over when the delay is. With backoff, later deliveries wait longer than that.
         let ack_wait = self.settings.config.ack_wait;
         let from = nanos(now).saturating_sub(ack_wait).saturating_add(delay);
@@ -122,7 +122,7 @@ impl Leader<'_, '_> {
         if !self.state.acks.touch(sseq, from) {
             return;
         }
-        self.cx.happened(Happening::InProgress { sseq });
+        self.cx.report(ConsumerEvent::InProgress { sseq });
         self.commit(ConsumerCommand::Touched { sseq, from, at });
     }
 
@@ -130,7 +130,7 @@ impl Leader<'_, '_> {
     fn terminate(&mut self, ack: AckSubject, reason: &str, reply: Option<&Subject>) -> bool {
         let at_once = self.acknowledge(ack, reply, false);
         let AckSubject { deliveries, sseq, dseq } = ack;
-        self.cx.happened(Happening::Terminated { sseq });
+        self.cx.report(ConsumerEvent::Terminated { sseq });
         let reason = reason.into();
         self.cx.advise(ConsumerAdvisory::Terminated { dseq, sseq, deliveries, reason });
         at_once
@@ -149,7 +149,7 @@ impl Leader<'_, '_> {
             self.cx.advise(ConsumerAdvisory::MaxDeliver { sseq, deliveries });
         }
         if self.state.acks.give_up(sseq, self.state.cursor.delivered()).is_some() {
-            self.cx.happened(Happening::GaveUp { sseq, deliveries });
+            self.cx.report(ConsumerEvent::GaveUp { sseq, deliveries });
             self.commit(ConsumerCommand::Exceeded { sseq, deliveries, at: self.cx.now });
         }
     }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::jetstream::consumer::command::ConsumerCommand;
-use crate::jetstream::consumer::sequence::Pair;
+use crate::jetstream::consumer::sequence::SequencePair;
 use crate::jetstream::consumer::settings::same_filters;
 use crate::jetstream::store::StoredMessage;
 use crate::kernel::{Span, Time};
@@ -69,13 +69,13 @@ impl Leader<'_, '_> {
         let (store, state) = (self.cx.store, &mut *self.state);
         let gone = state.acks.purge(first, |sseq| wider && store.get(sseq).is_none());
         let dseq = if gone.is_empty() { 0 } else { state.acks.floor().dseq };
-        state.cursor.raise_to(Pair { dseq, sseq: first });
+        state.cursor.raise_to(SequencePair { dseq, sseq: first });
         state.acks.end_purge(state.cursor.delivered());
         let at = self.cx.now;
-        for Pair { dseq, sseq } in gone {
+        for SequencePair { dseq, sseq } in gone {
             if self.settings.config.ack_policy == AckPolicy::All {
                 // The stream keeps earlier messages that are still pending.
-                self.record.pass(Pair { dseq, sseq }, at);
+                self.record.pass(SequencePair { dseq, sseq }, at);
             } else {
                 self.commit(ConsumerCommand::Acked { dseq, sseq, reply: None, at });
             }
@@ -137,8 +137,8 @@ impl Leader<'_, '_> {
 
     /// Restarts the consumer of a mirror or source with the first message not confirmed as stored. Its
     /// configured start does not count: messages before it would stay for ever. Returns the new start.
-    fn restart(&mut self) -> Pair {
-        let start = Pair { dseq: 0, sseq: self.state.acks.floor().sseq };
+    fn restart(&mut self) -> SequencePair {
+        let start = SequencePair { dseq: 0, sseq: self.state.acks.floor().sseq };
         self.state.activity.unbind();
         let sseq = start.sseq.saturating_add(1);
         self.reset_parts(sseq);

@@ -12,8 +12,8 @@ use crate::jetstream::consumer::command::ConsumerCommand;
 use crate::jetstream::consumer::cursor::Lookup;
 use crate::jetstream::consumer::flow_control::FlowControl;
 use crate::jetstream::consumer::nanos::{after, nanos};
-use crate::jetstream::consumer::output::{Happening, Output};
-use crate::jetstream::consumer::sequence::Pair;
+use crate::jetstream::consumer::output::{ConsumerEvent, Output};
+use crate::jetstream::consumer::sequence::SequencePair;
 use crate::jetstream::consumer::status::unserved;
 use crate::jetstream::consumer::waiting_pulls::Receiver;
 use crate::jetstream::store::StoredMessage;
@@ -47,7 +47,7 @@ impl Leader<'_, '_> {
         self.state.wakeup.signal();
         if self.cx.more {
             self.state.wakeup.postpone(self.cx.now);
-            self.cx.happened(Happening::Postponed { to: to.clone() });
+            self.cx.report(ConsumerEvent::Postponed { to: to.clone() });
         }
     }
 
@@ -84,7 +84,7 @@ impl Leader<'_, '_> {
         let state = &mut *self.state;
         state.pacer.end_replay(state.cursor.next().sseq);
         if !std::mem::replace(&mut state.is_stalled, is_stalled) && is_stalled {
-            self.cx.happened(Happening::Stalled { pending: state.acks.pending().len() as u64 });
+            self.cx.report(ConsumerEvent::Stalled { pending: state.acks.pending().len() as u64 });
         }
         self.check_pulls(!is_stalled);
     }
@@ -204,7 +204,7 @@ impl Leader<'_, '_> {
         let needs_ack = config.ack_policy != AckPolicy::None;
         let bytes = to.len() as u64 + size(&message) - message.subject.len() as u64;
         if state.wakeup.is_resuming() {
-            self.cx.happened(Happening::Resumed { to: to.clone() });
+            self.cx.report(ConsumerEvent::Resumed { to: to.clone() });
         }
         let output = Output::Deliver { to: to.clone(), message, sseq, dseq, deliveries };
         if state.replication.is_on() && needs_ack && !config.flow_control {
@@ -213,9 +213,9 @@ impl Leader<'_, '_> {
             self.cx.out.push(output);
         }
         if needs_ack {
-            state.acks.track(self.settings, now, Pair { dseq, sseq });
+            state.acks.track(self.settings, now, SequencePair { dseq, sseq });
         } else {
-            state.acks.pass(Pair { dseq, sseq });
+            state.acks.pass(SequencePair { dseq, sseq });
         }
         let stored = nanos(stored);
         self.commit(ConsumerCommand::Delivered { dseq, sseq, deliveries, stored, at: now });

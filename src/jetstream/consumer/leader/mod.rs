@@ -15,7 +15,7 @@ use crate::nats::api::{ConsumerInfo, DeliverPolicy, ReplayPolicy, Storage};
 
 use super::activity::Activity;
 use super::command::ConsumerCommand;
-use super::context::Cx;
+use super::context::ConsumerContext;
 use super::cursor::Cursor;
 use super::flow_control::FlowControl;
 use super::nanos::after;
@@ -25,7 +25,7 @@ use super::pending_acks::PendingAcks;
 use super::priority_group::PriorityGroup;
 use super::record::Record;
 use super::replication::Replication;
-use super::sequence::Pair;
+use super::sequence::SequencePair;
 use super::settings::Settings;
 use super::start::{count, start};
 use super::status::status;
@@ -62,7 +62,7 @@ impl LeaderState {
     pub(super) fn new(
         settings: &Settings,
         record: &Record,
-        cx: &Cx<'_>,
+        cx: &ConsumerContext<'_>,
         replicated: bool,
         is_bound: bool,
     ) -> Self {
@@ -115,7 +115,7 @@ impl LeaderState {
     }
 
     /// Returns the last delivery, as reported to clients: one that is not committed yet does not count.
-    pub(super) fn reported_delivery(&self, record: &Record) -> Pair {
+    pub(super) fn reported_delivery(&self, record: &Record) -> SequencePair {
         if !self.is_written && !record.has_state() && self.cursor.next().dseq == 1 {
             self.cursor.delivered()
         } else {
@@ -135,7 +135,7 @@ pub(super) struct Leader<'a, 'c> {
     settings: &'a Settings,
     record: &'a mut Record,
     state: &'a mut LeaderState,
-    cx: &'a mut Cx<'c>,
+    cx: &'a mut ConsumerContext<'c>,
 }
 
 impl<'a, 'c> Leader<'a, 'c> {
@@ -143,7 +143,7 @@ impl<'a, 'c> Leader<'a, 'c> {
         settings: &'a Settings,
         record: &'a mut Record,
         state: &'a mut LeaderState,
-        cx: &'a mut Cx<'c>,
+        cx: &'a mut ConsumerContext<'c>,
     ) -> Self {
         Self { settings, record, state, cx }
     }

@@ -4,7 +4,7 @@ use crate::jetstream::api::check_api_level;
 use crate::jetstream::consumer::command::ConsumerCommand;
 use crate::jetstream::consumer::flow_control::FlowControl;
 use crate::jetstream::consumer::nanos::after;
-use crate::jetstream::consumer::output::Happening;
+use crate::jetstream::consumer::output::ConsumerEvent;
 use crate::jetstream::consumer::priority_group::Backlog;
 use crate::jetstream::consumer::pull_request::{PullRequest, Refusal};
 use crate::jetstream::consumer::status::{idle_heartbeat, status};
@@ -54,7 +54,7 @@ impl Leader<'_, '_> {
         let (reply, batch) = (request.reply.clone(), request.wanted());
         self.state.activity.touch(now);
         self.state.pulls.push(request, config.priority_policy);
-        self.cx.happened(Happening::PullQueued { reply: reply.clone(), batch });
+        self.cx.report(ConsumerEvent::PullQueued { reply: reply.clone(), batch });
         self.deliver_later(&reply);
         self.state.replication.propose(self.cx.out, || ConsumerCommand::PullWaits { reply });
         Ok(())

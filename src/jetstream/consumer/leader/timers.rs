@@ -1,7 +1,7 @@
 //! The deadlines of the leader's parts, and what happens at each.
 
 use crate::jetstream::consumer::nanos::after;
-use crate::jetstream::consumer::output::{Happening, Output};
+use crate::jetstream::consumer::output::{ConsumerEvent, Output};
 use crate::kernel::{Span, Time};
 use crate::nats::api::ConsumerAdvisory;
 
@@ -86,7 +86,7 @@ impl Leader<'_, '_> {
         });
         let state = &mut *self.state;
         if state.acks.expire(&overdue, now) {
-            self.cx.happened(Happening::AckWaitOver { sseqs: overdue.into() });
+            self.cx.report(ConsumerEvent::AckWaitOver { sseqs: overdue.into() });
             state.wakeup.signal();
         }
         state.acks.end_check(after(now, wait.max(1)), state.cursor.delivered());

@@ -1,6 +1,6 @@
 //! Validation and updates of configurations.
 
-use super::super::agree;
+use super::super::check_create_request;
 use super::*;
 use crate::jetstream::api::ConsumerCall;
 use crate::nats::api::{ConsumerConfig, Retention, to_json_text};
@@ -8,7 +8,7 @@ use crate::nats::api::{ConsumerConfig, Retention, to_json_text};
 /// Returns the normalised form of a configuration without metadata, or the error.
 fn says(stream: &StreamConfig, json: &str) -> String {
     match config(stream, json) {
-        Ok(Admitted::Create(mut config) | Admitted::Update(mut config)) => {
+        Ok(Admission::Create(mut config) | Admission::Update(mut config)) => {
             config.metadata.clear();
             to_json_text(&config)
         }
@@ -177,7 +177,7 @@ fn pedantic_clients_want_to_know() {
         let body = format!(r#"{{"stream_name":"S","pedantic":true,"config":{json}}}"#);
         let request = ConsumerCreateRequest::decode(body.as_bytes()).unwrap();
         let stream = stream();
-        let around = Surroundings {
+        let around = AdmissionContext {
             stream: &stream,
             existing: None,
             others: &[],
@@ -218,20 +218,24 @@ fn subject_and_body_have_to_agree() {
     ] {
         let body = format!(r#"{{"stream_name":"S","config":{config}}}"#);
         let mut request = ConsumerCreateRequest::decode(body.as_bytes()).unwrap();
-        let found = agree(call, "S", false, &mut request).map_err(|error| error.err_code);
+        let found =
+            check_create_request(call, "S", false, &mut request).map_err(|error| error.err_code);
         assert_eq!(found.as_deref().map_err(|code| *code), result, "{call:?} {config}");
     }
     let mut request = ConsumerCreateRequest::default();
-    assert_eq!(agree(create("A"), "S", false, &mut request).unwrap_err().err_code, 10056);
+    assert_eq!(
+        check_create_request(create("A"), "S", false, &mut request).unwrap_err().err_code,
+        10056
+    );
 }
 
 /// Returns the result of a request for a consumer that exists.
-fn update(old: &str, new: &str, action: &str) -> Result<Admitted, ApiError> {
+fn update(old: &str, new: &str, action: &str) -> Result<Admission, ApiError> {
     let stream = stream();
-    let Admitted::Create(old) = config(&stream, old).unwrap() else { panic!("exists") };
+    let Admission::Create(old) = config(&stream, old).unwrap() else { panic!("exists") };
     let body = format!(r#"{{"stream_name":"S","config":{new},"action":"{action}"}}"#);
     let request = ConsumerCreateRequest::decode(body.as_bytes()).unwrap();
-    let around = Surroundings {
+    let around = AdmissionContext {
         stream: &stream,
         existing: Some(&old),
         others: &[],
@@ -280,7 +284,7 @@ fn a_work_queue_has_one_consumer_for_each_message() {
     let mut stream = stream();
     stream.retention = Retention::WorkQueue;
     let other = |json: &str| match config(&stream, json).unwrap() {
-        Admitted::Create(config) | Admitted::Update(config) => config,
+        Admission::Create(config) | Admission::Update(config) => config,
     };
     let (filtered, all) = (
         other(r#"{"ack_policy":"explicit","filter_subject":"s.a.*"}"#),
@@ -289,7 +293,7 @@ fn a_work_queue_has_one_consumer_for_each_message() {
     let code = |json: &str, others: &[&ConsumerConfig]| {
         let body = format!(r#"{{"stream_name":"S","config":{json}}}"#);
         let request = ConsumerCreateRequest::decode(body.as_bytes()).unwrap();
-        let around = Surroundings {
+        let around = AdmissionContext {
             stream: &stream,
             existing: None,
             others,

@@ -16,7 +16,9 @@ mod stream;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::{Admitted, Consumer, ConsumerCommand, Cx, Output, Surroundings, admit};
+use super::{
+    Admission, AdmissionContext, Consumer, ConsumerCommand, ConsumerContext, Output, admit,
+};
 use crate::jetstream::store::{MessageStore, StoredMessage, Ttl};
 use crate::kernel::{Rng, Span, Time};
 use crate::nats::api::{
@@ -43,12 +45,18 @@ pub(super) struct Bench {
 }
 
 /// Returns the normalised configuration from JSON.
-pub(super) fn config(stream: &StreamConfig, json: &str) -> Result<Admitted, ApiError> {
+pub(super) fn config(stream: &StreamConfig, json: &str) -> Result<Admission, ApiError> {
     let body = format!(r#"{{"stream_name":"S","config":{json}}}"#);
     let request = ConsumerCreateRequest::decode(body.as_bytes())?;
     admit(
         request,
-        Surroundings { stream, existing: None, others: &[], is_bound: false, max_consumers: -1 },
+        AdmissionContext {
+            stream,
+            existing: None,
+            others: &[],
+            is_bound: false,
+            max_consumers: -1,
+        },
     )
 }
 
@@ -58,7 +66,10 @@ pub(super) fn stream() -> StreamConfig {
 }
 
 /// Calls a part of a consumer with an empty stream. Returns the result and the outputs.
-pub(super) fn with_context<T>(now: Time, call: impl FnOnce(&mut Cx<'_>) -> T) -> (T, Vec<Output>) {
+pub(super) fn with_context<T>(
+    now: Time,
+    call: impl FnOnce(&mut ConsumerContext<'_>) -> T,
+) -> (T, Vec<Output>) {
     let mut bench = Bench { now, ..Bench::new("{}") };
     let mut out = Vec::new();
     let result = bench.with(|_, cx| {
@@ -76,7 +87,7 @@ impl Bench {
     }
 
     pub(super) fn on(stream: StreamConfig, json: &str) -> Self {
-        let Admitted::Create(config) = config(&stream, json).unwrap() else { panic!("exists") };
+        let Admission::Create(config) = config(&stream, json).unwrap() else { panic!("exists") };
         Self {
             store: MessageStore::new(Storage::File, 0),
             consumer: Consumer::new("S".into(), "C".into(), Arc::new(config), Time::ZERO),
@@ -102,10 +113,13 @@ impl Bench {
         bench
     }
 
-    pub(super) fn with<T>(&mut self, act: impl FnOnce(&mut Consumer, &mut Cx<'_>) -> T) -> T {
+    pub(super) fn with<T>(
+        &mut self,
+        act: impl FnOnce(&mut Consumer, &mut ConsumerContext<'_>) -> T,
+    ) -> T {
         let mut out = Vec::new();
         let deaf = &self.deaf;
-        let mut cx = Cx {
+        let mut cx = ConsumerContext {
             now: self.now,
             store: &self.store,
             stream: &self.stream,
@@ -241,7 +255,7 @@ fn line(output: &Output) -> Option<String> {
         Output::WasReset { sseq, .. } => format!("reset {sseq}"),
         Output::Advise(advisory) => advice(advisory),
         Output::Inactive => "inactive".to_owned(),
-        Output::Released { .. } | Output::Happened(_) | Output::Propose(_) => return None,
+        Output::Released { .. } | Output::Event(_) | Output::Propose(_) => return None,
     })
 }
 

@@ -42,7 +42,7 @@ fn a_purge_of_some_takes_those() {
 fn another_filter_counts_anew() {
     let mut bench = Bench::led(r#"{"ack_policy":"explicit"}"#, &["s.a", "s.b", "s.a", "s.b"]);
     bench.pull("in", "1");
-    let Admitted::Create(config) =
+    let Admission::Create(config) =
         config(&bench.stream, r#"{"ack_policy":"explicit","filter_subject":"s.b"}"#).unwrap()
     else {
         panic!("exists");
@@ -60,7 +60,7 @@ fn more_room_lets_it_go_on() {
     let mut bench = Bench::led(limited, &["s.a", "s.a"]);
     bench.pull("in", "5");
     bench.take();
-    let Admitted::Create(config) = config(&bench.stream, &limited.replace(":1}", ":2}")).unwrap()
+    let Admission::Create(config) = config(&bench.stream, &limited.replace(":1}", ":2}")).unwrap()
     else {
         panic!("exists");
     };

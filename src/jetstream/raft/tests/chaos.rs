@@ -11,7 +11,7 @@ use crate::kernel::{Ratio, Span};
 
 /// An event in a group. Servers are chosen by any number.
 #[derive(Debug, Clone)]
-enum Happening {
+enum ConsumerEvent {
     Run { millis: u64 },
     Propose { count: u64 },
     Crash(u32),
@@ -25,51 +25,55 @@ enum Happening {
     Network { delay_min: u64, delay_max: u64, loss_percent: u32 },
 }
 
-fn happening() -> impl Strategy<Value = Happening> {
+fn happening() -> impl Strategy<Value = ConsumerEvent> {
     let server = || 0..60u32;
     prop_oneof![
-        4 => (1..3_000u64).prop_map(|millis| Happening::Run { millis }),
-        3 => (3_000..25_000u64).prop_map(|millis| Happening::Run { millis }),
-        6 => (1..20u64).prop_map(|count| Happening::Propose { count }),
-        2 => server().prop_map(Happening::Crash),
-        2 => server().prop_map(Happening::Restart),
-        2 => (server(), server()).prop_map(|(from, to)| Happening::CutOneWay(from, to)),
-        2 => server().prop_map(Happening::Isolate),
-        2 => Just(Happening::Mend),
+        4 => (1..3_000u64).prop_map(|millis| ConsumerEvent::Run { millis }),
+        3 => (3_000..25_000u64).prop_map(|millis| ConsumerEvent::Run { millis }),
+        6 => (1..20u64).prop_map(|count| ConsumerEvent::Propose { count }),
+        2 => server().prop_map(ConsumerEvent::Crash),
+        2 => server().prop_map(ConsumerEvent::Restart),
+        2 => (server(), server()).prop_map(|(from, to)| ConsumerEvent::CutOneWay(from, to)),
+        2 => server().prop_map(ConsumerEvent::Isolate),
+        2 => Just(ConsumerEvent::Mend),
         1 => (server(), proptest::option::of(server()))
-            .prop_map(|(from, to)| Happening::StepDown(from, to)),
-        2 => server().prop_map(Happening::Compact),
-        2 => server().prop_map(Happening::ChangeMember),
+            .prop_map(|(from, to)| ConsumerEvent::StepDown(from, to)),
+        2 => server().prop_map(ConsumerEvent::Compact),
+        2 => server().prop_map(ConsumerEvent::ChangeMember),
         2 => (0..50u64, 0..400u64, prop_oneof![Just(0), 0..60u32]).prop_map(
             |(delay_min, more, loss_percent)| {
-                Happening::Network { delay_min, delay_max: delay_min + more, loss_percent }
+                ConsumerEvent::Network { delay_min, delay_max: delay_min + more, loss_percent }
             }
         ),
     ]
 }
 
-fn happen(cluster: &mut Cluster, what: &Happening, next_value: &mut u64) -> Result<(), Violation> {
+fn happen(
+    cluster: &mut Cluster,
+    what: &ConsumerEvent,
+    next_value: &mut u64,
+) -> Result<(), Violation> {
     let members = cluster.servers.len() as u32;
     let server = |any: u32| -> PeerId { any % members + 1 };
     match *what {
-        Happening::Run { millis } => cluster.run(Span::millis(millis))?,
-        Happening::Propose { count } => {
+        ConsumerEvent::Run { millis } => cluster.run(Span::millis(millis))?,
+        ConsumerEvent::Propose { count } => {
             for _ in 0..count {
                 *next_value += 1;
                 cluster.propose(*next_value)?;
             }
         }
-        Happening::Crash(id) => cluster.crash(server(id)),
-        Happening::Restart(id) => cluster.restart(server(id))?,
-        Happening::CutOneWay(from, to) => {
+        ConsumerEvent::Crash(id) => cluster.crash(server(id)),
+        ConsumerEvent::Restart(id) => cluster.restart(server(id))?,
+        ConsumerEvent::CutOneWay(from, to) => {
             cluster.cut.insert((server(from), server(to)));
         }
-        Happening::Isolate(id) => cluster.isolate(server(id)),
-        Happening::Mend => cluster.cut.clear(),
-        Happening::StepDown(from, to) => cluster.step_down(server(from), to.map(server))?,
-        Happening::Compact(id) => cluster.compact(server(id)),
-        Happening::ChangeMember(id) => cluster.change_member(server(id))?,
-        Happening::Network { delay_min, delay_max, loss_percent } => {
+        ConsumerEvent::Isolate(id) => cluster.isolate(server(id)),
+        ConsumerEvent::Mend => cluster.cut.clear(),
+        ConsumerEvent::StepDown(from, to) => cluster.step_down(server(from), to.map(server))?,
+        ConsumerEvent::Compact(id) => cluster.compact(server(id)),
+        ConsumerEvent::ChangeMember(id) => cluster.change_member(server(id))?,
+        ConsumerEvent::Network { delay_min, delay_max, loss_percent } => {
             cluster.network = Network {
                 delay: (Span::millis(delay_min), Span::millis(delay_max)),
                 loss: Ratio::percent(loss_percent),
@@ -107,14 +111,14 @@ fn live_through(
     members: u32,
     seed: u64,
     append_batch: u64,
-    happenings: &[Happening],
+    happenings: &[ConsumerEvent],
 ) -> Result<(), Violation> {
     let timing = Timing { append_batch, ..Timing::default() };
     let cluster = Cluster::new(members, seed, timing, Network::calm(Span::millis(5)));
     live_through_with(cluster, happenings)
 }
 
-fn live_through_with(mut cluster: Cluster, happenings: &[Happening]) -> Result<(), Violation> {
+fn live_through_with(mut cluster: Cluster, happenings: &[ConsumerEvent]) -> Result<(), Violation> {
     let mut next_value = 0;
     for what in happenings {
         happen(&mut cluster, what, &mut next_value)?;

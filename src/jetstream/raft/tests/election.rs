@@ -237,7 +237,7 @@ fn leadership_is_not_transferred_to_the_silent_or_the_late() {
     assert_eq!(member.step_down(ms(200), Some(2), &mut out), Ok(Some(3)), "2 is behind");
 
     let mut member = leader();
-    member.say_left(3);
+    member.mark_stopped(3);
     assert_eq!(member.step_down(ms(200), Some(3), &mut out), Ok(Some(2)), "3 stops");
 
     let mut member = leader();

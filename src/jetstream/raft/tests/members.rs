@@ -136,7 +136,7 @@ fn a_snapshot_brings_the_members_along() {
 #[test]
 fn a_group_is_founded_on_what_was_there_and_ends_with_its_last_member() {
     let config = Config { id: 1, peers: vec![1], preferred: true, timing: Timing::default() };
-    let mut member: Member = Raft::take_up(config, Rng::new(7), Time::ZERO, "before");
+    let mut member: Member = Raft::with_state(config, Rng::new(7), Time::ZERO, "before");
     let mut out = Vec::new();
     member.lead_alone(ms(0), &mut out);
     with_quick_disk(&mut member, out);
@@ -156,6 +156,6 @@ fn a_group_is_founded_on_what_was_there_and_ends_with_its_last_member() {
     propose(&mut member, 20, 42);
     member.restart(ms(30), 2, &mut Vec::new());
     let mut out = Vec::new();
-    member.conclude(&mut out);
+    member.commit_all(&mut out);
     assert_eq!(out.last(), Some(&Output::Apply { index: 3, term: 1, entry: 42 }));
 }

@@ -16,8 +16,8 @@ use crate::nats::{Headers, Message, Subject};
 
 use pattern::{Pattern, Wrong};
 
-use super::check::Trial;
-use super::known::{Known, SCHEDULE};
+use super::check::Candidate;
+use super::headers::{KnownHeaders, SCHEDULE};
 use super::{Publication, Removed, Stream, ttl};
 
 /// The shortest time between publishing a schedule and its first message, as the server does not wake up
@@ -46,7 +46,7 @@ impl Schedules {
     }
 }
 
-impl Trial<'_> {
+impl Candidate<'_> {
     /// Checks the headers that define a schedule, and those that end one.
     pub(super) fn schedule(&self) -> Result<(), ApiError> {
         let known = &self.known;
@@ -108,7 +108,7 @@ impl Trial<'_> {
 }
 
 /// Returns the message as it is to be stored: a schedule replaces the messages on its subject.
-pub(super) fn rolled_up(message: Message, known: &Known<'_>) -> Message {
+pub(super) fn rolled_up(message: Message, known: &KnownHeaders<'_>) -> Message {
     if known.schedule.is_some() && known.rollup.is_none() {
         return message.with_header("Nats-Rollup", "sub");
     }

@@ -75,8 +75,8 @@ impl Group {
         self.now += Span(1);
         let arrival = Arrival { now: self.now, replicated: true, domain: None, wanted: &|_| true };
         let rng = &mut crate::kernel::Rng::new(1);
-        if let Taken::Command(command) =
-            self.copies[0].0.take(&mut self.leader, message, arrival, rng)
+        if let PublishDecision::Command(command) =
+            self.copies[0].0.check_publish(&mut self.leader, message, arrival, rng)
         {
             self.propose(command);
         }

@@ -13,16 +13,16 @@ fn send(lone: &mut Lone, control: &str, headers: &[(&str, &str)]) -> Vec<String>
     let reply = format!("inbox.{control}.$FI");
     let message = message("a", headers, control).with_reply(reply.clone());
     let arrival = Arrival { now: lone.now, replicated: false, domain: None, wanted: &|_| true };
-    let taken = lone.stream.take(&mut lone.leader, &message, arrival, &mut Rng::new(1));
+    let taken = lone.stream.check_publish(&mut lone.leader, &message, arrival, &mut Rng::new(1));
     let (mut all, command) = match taken {
-        Taken::Fast { told, command } => (told, command),
-        Taken::Refused { error, .. } => return vec![error.err_code.to_string()],
+        PublishDecision::Fast { replies, command } => (replies, command),
+        PublishDecision::Refused { error, .. } => return vec![error.err_code.to_string()],
         other => panic!("{other:?}"),
     };
     if let Some(command) = command {
-        let Told::Stored(seq) = lone.apply(&command) else { panic!("it is stored") };
+        let FastReplies::Stored(seq) = lone.apply(&command) else { panic!("it is stored") };
         let ack = PubAck::stored("S", None, seq);
-        all.extend(lone.leader.stored_of_batch(&reply.into(), &ack));
+        all.extend(lone.leader.ack_fast_message(&reply.into(), &ack));
     }
     all.into_iter().map(|(_, text)| String::from_utf8(text.to_vec()).unwrap()).collect()
 }
@@ -58,17 +58,19 @@ fn a_message_can_be_refused() {
     let mut lone = fast();
     let wrong = &[("Nats-Expected-Last-Sequence", "7")];
     // The batch has started by then, and is over.
-    let told = send(&mut lone, "b.9.fail.1.0", wrong);
-    assert_eq!(told[0], r#"{"type":"ack","seq":0,"msgs":9}"#);
-    assert!(told[1].starts_with(r#"{"error":{"code":400,"err_code":10071"#), "{told:?}");
+    let replies = send(&mut lone, "b.9.fail.1.0", wrong);
+    assert_eq!(replies[0], r#"{"type":"ack","seq":0,"msgs":9}"#);
+    assert!(replies[1].starts_with(r#"{"error":{"code":400,"err_code":10071"#), "{replies:?}");
     assert_eq!(send(&mut lone, "b.9.fail.1.2", wrong), ["10071"]);
     // One message can be a whole batch.
     let whole = r#"{"stream":"S","seq":1,"batch":"b","count":1}"#;
     assert_eq!(send(&mut fast(), "b.9.ok.1.2", &[]), [whole]);
     send(&mut lone, "b.9.fail.1.0", &[]);
-    let told = send(&mut lone, "b.9.fail.2.1", wrong);
-    assert!(told[0].starts_with(r#"{"type":"err","seq":2,"error":{"code":400,"err_code":10071"#));
-    assert_eq!(told[1], r#"{"stream":"S","seq":1,"batch":"b","count":1}"#);
+    let replies = send(&mut lone, "b.9.fail.2.1", wrong);
+    assert!(
+        replies[0].starts_with(r#"{"type":"err","seq":2,"error":{"code":400,"err_code":10071"#)
+    );
+    assert_eq!(replies[1], r#"{"stream":"S","seq":1,"batch":"b","count":1}"#);
     assert_eq!(send(&mut lone, "b.9.ok.1.7", &[]), ["10206"]);
     let long = format!("{}.9.ok.1.0", "x".repeat(65));
     assert_eq!(send(&mut lone, &long, &[]), ["10207"]);

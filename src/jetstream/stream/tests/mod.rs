@@ -24,7 +24,7 @@ struct Lone {
 
 /// The reply to a publisher.
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum Told {
+enum FastReplies {
     Stored(u64),
     Duplicate(u64),
     Refused(u16),
@@ -55,28 +55,28 @@ impl Lone {
         Self { stream, leader: Leader::default(), now: Time(1_000) }
     }
 
-    fn publish(&mut self, subject: &str, headers: &[(&str, &str)], payload: &str) -> Told {
+    fn publish(&mut self, subject: &str, headers: &[(&str, &str)], payload: &str) -> FastReplies {
         self.take(&message(subject, headers, payload), &|_| true)
     }
 
-    fn take(&mut self, message: &Message, wanted: &dyn Fn(&str) -> bool) -> Told {
+    fn take(&mut self, message: &Message, wanted: &dyn Fn(&str) -> bool) -> FastReplies {
         self.now += Span(1);
         let arrival = Arrival { now: self.now, replicated: false, domain: None, wanted };
-        match self.stream.take(&mut self.leader, message, arrival, &mut Rng::new(1)) {
-            Taken::Command(command) => self.apply(&command),
-            Taken::Duplicate(seq) => Told::Duplicate(seq),
-            Taken::Refused { error, .. } => Told::Refused(error.err_code),
-            Taken::Staged { .. } => Told::Staged,
-            other @ Taken::Fast { .. } => panic!("{other:?}"),
+        match self.stream.check_publish(&mut self.leader, message, arrival, &mut Rng::new(1)) {
+            PublishDecision::Command(command) => self.apply(&command),
+            PublishDecision::Duplicate(seq) => FastReplies::Duplicate(seq),
+            PublishDecision::Refused { error, .. } => FastReplies::Refused(error.err_code),
+            PublishDecision::Staged { .. } => FastReplies::Staged,
+            other @ PublishDecision::Fast { .. } => panic!("{other:?}"),
         }
     }
 
-    fn apply(&mut self, command: &StreamCommand) -> Told {
+    fn apply(&mut self, command: &StreamCommand) -> FastReplies {
         match self.stream.apply(command) {
-            Applied::Stored(stored) => Told::Stored(stored.message.seq),
-            Applied::Skipped { seq, .. } => Told::Stored(seq),
+            Applied::Stored(stored) => FastReplies::Stored(stored.message.seq),
+            Applied::Skipped { seq, .. } => FastReplies::Stored(seq),
             Applied::Batch(all) => match all.last() {
-                Some(Applied::Stored(stored)) => Told::Stored(stored.message.seq),
+                Some(Applied::Stored(stored)) => FastReplies::Stored(stored.message.seq),
                 other => panic!("{other:?}"),
             },
             other => panic!("{other:?}"),

@@ -75,7 +75,7 @@ impl Model {
         self.kept.iter().filter(|kept| kept.subject == subject).count() as u64
     }
 
-    fn publish(&mut self, kept: Kept, rollup: Option<&str>, id: Option<usize>) -> Told {
+    fn publish(&mut self, kept: Kept, rollup: Option<&str>, id: Option<usize>) -> FastReplies {
         let (subject, at) = (kept.subject, kept.at);
         let known = self
             .ids
@@ -83,13 +83,13 @@ impl Model {
             .rev()
             .find(|(known, _, since)| Some(*known) == id && at < *since + WINDOW);
         if let Some((_, seq, _)) = known {
-            return Told::Duplicate(*seq);
+            return FastReplies::Duplicate(*seq);
         }
         if self.new {
             let replaces = Self::over(self.per_subject, self.on(subject) + 1);
             if replaces && self.new_per_subject {
                 if rollup.is_none() {
-                    return Told::Refused(10077);
+                    return FastReplies::Refused(10077);
                 }
             } else {
                 let full = Self::over(self.msgs, self.kept.len() as u64 + 1);
@@ -97,7 +97,7 @@ impl Model {
                 let makes_room = replaces && oldest.is_some_and(|old| old.size >= kept.size);
                 let too_big = Self::over(self.bytes, self.bytes() + kept.size) && !makes_room;
                 if (full && !replaces) || too_big {
-                    return Told::Refused(10077);
+                    return FastReplies::Refused(10077);
                 }
             }
         }
@@ -112,7 +112,7 @@ impl Model {
             Some(_) => self.kept.retain(|kept| kept.seq >= seq),
             None => {}
         }
-        Told::Stored(seq)
+        FastReplies::Stored(seq)
     }
 
     fn trim_subject(&mut self, subject: &str) {
@@ -194,8 +194,8 @@ fn run(lone: &mut Lone, model: &mut Model, step: &Step) {
             );
             let at = lone.now + Span(1);
             let kept = Kept { seq: 0, subject, at, ttl, size };
-            let told = lone.take(&sent, &|_| true);
-            assert_eq!(told, model.publish(kept, rollup, *id));
+            let replies = lone.take(&sent, &|_| true);
+            assert_eq!(replies, model.publish(kept, rollup, *id));
         }
         Step::Delete(seq) => {
             let there = model.kept.iter().any(|kept| kept.seq == *seq);

@@ -58,7 +58,7 @@ fn a_schedule_sends_once_and_is_purged() {
     let mut lone = scheduling();
     let at = [("Nats-Schedule", "@at 2026-01-05T09:00:05Z"), ("Nats-Schedule-Target", "to.a")];
     let headers = [at[0], at[1], ("X", "y")];
-    assert_eq!(lone.publish("s.1", &headers, "text"), Told::Stored(1));
+    assert_eq!(lone.publish("s.1", &headers, "text"), FastReplies::Stored(1));
     lone.wait(Span::secs(4));
     assert_eq!(lone.seqs(), [1]);
     lone.wait(Span::secs(2));
@@ -98,16 +98,16 @@ fn a_schedule_that_cannot_be_is_refused() {
         (&[("Nats-Scheduler", "s.1")], 10212),
     ];
     for (headers, code) in cases {
-        assert_eq!(lone.publish("s.1", headers, ""), Told::Refused(code), "{code}");
+        assert_eq!(lone.publish("s.1", headers, ""), FastReplies::Refused(code), "{code}");
     }
     let target = ("Nats-Schedule-Target", "to.a");
     let source = ("Nats-Schedule-Source", "to.a");
     let headers = [("Nats-Schedule", "@daily"), target, source];
-    assert_eq!(lone.publish("s.1", &headers, ""), Told::Refused(10203));
+    assert_eq!(lone.publish("s.1", &headers, ""), FastReplies::Refused(10203));
     let headers = [("Nats-Schedule", "@daily"), target, ("Nats-Rollup", "all")];
-    assert_eq!(lone.publish("s.1", &headers, ""), Told::Refused(10192));
+    assert_eq!(lone.publish("s.1", &headers, ""), FastReplies::Refused(10192));
     let mut without = Lone::new(|_| {});
     let headers = [("Nats-Schedule", "@sometime")];
-    assert_eq!(without.publish("s.1", &headers, ""), Told::Refused(10188));
+    assert_eq!(without.publish("s.1", &headers, ""), FastReplies::Refused(10188));
     assert_eq!(lone.seqs(), [0; 0]);
 }

@@ -1,7 +1,7 @@
 //! Stories about faults and their ends. The same fault at several places is told once.
 
 use crate::client::{Activity, Call, Client, Note, Outcome};
-use crate::kernel::{EventKind, ProcId, ProcState, Trap};
+use crate::kernel::{EventKind, OneShotFault, ProcId, ProcState};
 use crate::view::query::stream_content::newest;
 use crate::world::{self, NodeInput};
 
@@ -65,10 +65,10 @@ pub(super) fn told<'a>(scene: &Scene<'a>) -> Option<Box<Tale<'a>>> {
         EventKind::Endless => {
             warn(96, "endless loop|Messages go round in an endless loop at {}", &[me])
         }
-        EventKind::TrapSet { trap: Trap::Lose } => {
+        EventKind::OneShotSet { one_shot: OneShotFault::Lose } => {
             warn(60, "an ack gets lost|The next ack for {} will get lost", &[me])
         }
-        EventKind::TrapSet { .. }
+        EventKind::OneShotSet { .. }
         | EventKind::LinkChanged { .. }
         | EventKind::Input(NodeInput::Condition(_)) => tell(60, "changed", &[]),
         _ => None,

@@ -142,7 +142,7 @@ pub(super) fn sourcing<'a>(
             let text = "continues|{} is connected to {} again, and continues after message {}";
             tell(78, text, &[name, from, Word::Number(*after)])
         }
-        SourcingNote::Taken { seq } => {
+        SourcingNote::Accepted { seq } => {
             let (before, now) = subjects(scene)?;
             let words = [name, Word::The(now), Word::Number(*seq), from, Word::Code(now)];
             match kind == Kind::Source && before != now {
@@ -161,7 +161,7 @@ pub(super) fn sourcing<'a>(
                 if *err_code == ApiError::CLUSTER_NOT_AVAILABLE.err_code { 30 } else { 80 };
             warn(weight, text, &[name, from, Word::Code(description)])
         }
-        SourcingNote::NotTaken { seq, description } => {
+        SourcingNote::NotAccepted { seq, description } => {
             let text = "not copied|{} cannot store message {} of {}: {}";
             warn(84, text, &[name, Word::Number(*seq), from, Word::Code(description)])
         }

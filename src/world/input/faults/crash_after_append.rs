@@ -1,11 +1,11 @@
 //! A leader dies in the middle of a publish: it has appended the message and sent it to the others, but has
 //! not replied yet. It can be set in advance, because no user can click at that moment.
 
-use crate::kernel::Trap;
+use crate::kernel::OneShotFault;
 use crate::world::input::apply::each;
 
 use super::target::{LEADER, LEADER_2};
-use super::{CRASH, FaultKind, Offer, On, Target, trap};
+use super::{CRASH, FaultKind, Offer, On, Target, one_shot};
 
 /// A leader dies after it appends its next message, before it replies.
 pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
@@ -23,7 +23,7 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
         label: "Kill after it appends, before it replies",
         value: 0,
     }],
-    active: |kind, world| trap::active(kind, world, Trap::Crash),
+    active: |kind, world| one_shot::active(kind, world, OneShotFault::Crash),
     #[cfg(test)]
     examples: &[[
         "crash-after-append us-east/n1",
@@ -35,7 +35,9 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
         Target::Server,
         "Kill a leader after it appends the next message, before it replies",
         |world, fault| {
-            each(world, fault.place(), |world, process| world.sim.set_trap(process, Trap::Crash))
+            each(world, fault.place(), |world, process| {
+                world.sim.set_one_shot(process, OneShotFault::Crash)
+            })
         },
     )
 };

@@ -1,8 +1,8 @@
 //! An app sends the next message that it publishes twice, as if it tried again.
 
-use crate::kernel::Trap;
+use crate::kernel::OneShotFault;
 
-use super::{FaultKind, LOSE_ACK, Offer, On, Target, trap};
+use super::{FaultKind, LOSE_ACK, Offer, On, Target, one_shot};
 
 /// An app sends its next message twice.
 pub static DUPLICATE: FaultKind = FaultKind {
@@ -11,7 +11,7 @@ pub static DUPLICATE: FaultKind = FaultKind {
     sentence: "{} will send its next message twice",
     badge: "sends twice",
     offers: &[Offer { on: On::App, label: "Send its next message twice", value: 0 }],
-    active: |kind, world| trap::active(kind, world, Trap::Twice),
+    active: |kind, world| one_shot::active(kind, world, OneShotFault::Twice),
     #[cfg(test)]
     examples: &[[
         "duplicate checkout",
@@ -22,6 +22,6 @@ pub static DUPLICATE: FaultKind = FaultKind {
         ("duplicate", "duplicate"),
         Target::App,
         "Make an app send its next message twice",
-        |world, fault| trap::apply(world, fault, Trap::Twice),
+        |world, fault| one_shot::apply(world, fault, OneShotFault::Twice),
     )
 };

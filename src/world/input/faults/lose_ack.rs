@@ -1,8 +1,8 @@
 //! The next acknowledgement to or from an app gets lost.
 
-use crate::kernel::Trap;
+use crate::kernel::OneShotFault;
 
-use super::{FaultKind, Offer, On, Target, trap};
+use super::{FaultKind, Offer, On, Target, one_shot};
 
 /// The next acknowledgement to or from an app gets lost.
 pub static LOSE_ACK: FaultKind = FaultKind {
@@ -14,7 +14,7 @@ pub static LOSE_ACK: FaultKind = FaultKind {
     sentence: "the next ack of {} will get lost",
     badge: "loses an ack",
     offers: &[Offer { on: On::App, label: "Lose its next ack", value: 0 }],
-    active: |kind, world| trap::active(kind, world, Trap::Lose),
+    active: |kind, world| one_shot::active(kind, world, OneShotFault::Lose),
     #[cfg(test)]
     examples: &[[
         "lose-ack checkout",
@@ -25,6 +25,6 @@ pub static LOSE_ACK: FaultKind = FaultKind {
         ("lose-ack", "lose_ack"),
         Target::App,
         "Lose the next ack to an app, or from it",
-        |world, fault| trap::apply(world, fault, Trap::Lose),
+        |world, fault| one_shot::apply(world, fault, OneShotFault::Lose),
     )
 };

@@ -18,6 +18,7 @@ mod kind;
 mod link;
 mod lose_ack;
 mod machine;
+mod one_shot;
 mod partition;
 mod pause;
 mod power_cut;
@@ -25,7 +26,6 @@ mod slow_disk;
 mod split_vote;
 mod stop;
 mod target;
-mod trap;
 mod win;
 mod words;
 

@@ -8,11 +8,11 @@ use crate::kernel::{Rng, Time};
 use crate::nats::Message;
 use crate::nats::api::ApiError;
 
-use super::batch::Abandoned;
-use super::check::{Trial, Verdict};
+use super::atomic_batch::Abandoned;
+use super::check::{Candidate, Verdict};
 use super::counter::Total;
-use super::fast::{Told, is_fast};
-use super::known::Known;
+use super::fast_batch::{FastReplies, is_fast};
+use super::headers::KnownHeaders;
 use super::leader::Leader;
 use super::{Publication, Stream, StreamCommand, schedule, ttl};
 
@@ -31,7 +31,7 @@ pub struct Arrival<'a> {
 
 /// The result of publishing a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Taken {
+pub enum PublishDecision {
     /// It is accepted. Apply this command, after a commit if the stream is replicated.
     Command(StreamCommand),
     /// It was stored before, under this sequence.
@@ -46,7 +46,7 @@ pub enum Taken {
     /// It belongs to a fast batch.
     Fast {
         /// The replies to send at once.
-        told: Told,
+        replies: FastReplies,
         /// The command to apply, after a commit if the stream is replicated.
         command: Option<StreamCommand>,
     },
@@ -60,14 +60,14 @@ pub enum Taken {
 }
 
 /// The result of the checks of a message.
-pub(super) enum Tried {
+pub(super) enum Checked {
     /// It may be stored, with this command.
     Store(StreamCommand),
     /// It was stored before, under this sequence.
     Duplicate(u64),
 }
 
-impl Taken {
+impl PublishDecision {
     pub(super) fn refused(error: ApiError) -> Self {
         Self::Refused { error, abandoned: None }
     }
@@ -75,45 +75,46 @@ impl Taken {
 
 impl Stream {
     /// Checks a published message, and returns what to do with it.
-    pub fn take(
+    pub fn check_publish(
         &self,
         leader: &mut Leader,
         message: &Message,
         arrival: Arrival<'_>,
         rng: &mut Rng,
-    ) -> Taken {
+    ) -> PublishDecision {
         let message = &*self.transformed(message, rng);
-        let known = Known::of(message);
+        let known = KnownHeaders::of(message);
         if known.batch_id.is_some() {
-            return self.take_of_batch(leader, message, &known, arrival);
+            return self.check_batch_message(leader, message, &known, arrival);
         }
         if message.reply.as_ref().is_some_and(|reply| is_fast(reply)) {
-            return self.take_of_fast_batch(leader, message, known, arrival);
+            return self.check_fast_message(leader, message, known, arrival);
         }
-        match self.try_one(leader, message, known, arrival) {
-            Ok(Tried::Store(command)) => Taken::Command(command),
-            Ok(Tried::Duplicate(seq)) => Taken::Duplicate(seq),
-            Err(error) => Taken::refused(error),
+        match self.check_single(leader, message, known, arrival) {
+            Ok(Checked::Store(command)) => PublishDecision::Command(command),
+            Ok(Checked::Duplicate(seq)) => PublishDecision::Duplicate(seq),
+            Err(error) => PublishDecision::refused(error),
         }
     }
 
     /// Checks a message that is stored on its own.
-    pub(super) fn try_one(
+    pub(super) fn check_single(
         &self,
         leader: &Leader,
         message: &Message,
-        known: Known<'_>,
+        known: KnownHeaders<'_>,
         arrival: Arrival<'_>,
-    ) -> Result<Tried, ApiError> {
+    ) -> Result<Checked, ApiError> {
         let Arrival { now, replicated, wanted, .. } = arrival;
         let inflight = &leader.inflight;
-        let trial = Trial { stream: self, message, known, now, inflight, earlier: &[], wanted };
-        Ok(match if replicated { trial.replicated() } else { trial.alone() }? {
+        let candidate =
+            Candidate { stream: self, message, known, now, inflight, earlier: &[], wanted };
+        Ok(match if replicated { candidate.replicated() } else { candidate.alone() }? {
             Verdict::Store { wanted, total } => {
                 let publication = self.publication(message, &known, now, wanted, total);
-                Tried::Store(StreamCommand::Publish(publication))
+                Checked::Store(StreamCommand::Publish(publication))
             }
-            Verdict::Duplicate(seq) => Tried::Duplicate(seq),
+            Verdict::Duplicate(seq) => Checked::Duplicate(seq),
         })
     }
 
@@ -130,7 +131,7 @@ impl Stream {
     pub(super) fn publication(
         &self,
         message: &Message,
-        known: &Known<'_>,
+        known: &KnownHeaders<'_>,
         at: Time,
         wanted: bool,
         total: Option<Total>,

@@ -8,10 +8,10 @@ use crate::kernel::{Span, Time};
 use crate::nats::Message;
 use crate::nats::api::ApiError;
 
-use super::arrive::{Arrival, Taken};
-use super::check::{Trial, Verdict};
-use super::known::Known;
+use super::check::{Candidate, Verdict};
+use super::headers::KnownHeaders;
 use super::leader::{Inflight, Leader};
+use super::publish::{Arrival, PublishDecision};
 use super::{Batch, Publication, Stream, StreamCommand};
 
 /// The time without a message after which a batch is abandoned.
@@ -24,11 +24,11 @@ const COMMIT: &str = "Nats-Batch-Commit";
 /// The open batches.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Batches {
-    open: BTreeMap<Arc<str>, Open>,
+    open: BTreeMap<Arc<str>, AtomicBatch>,
 }
 
 #[derive(Debug, Clone)]
-struct Open {
+struct AtomicBatch {
     messages: Vec<Message>,
     last: Time,
 }
@@ -46,7 +46,7 @@ impl Leader {
     /// Returns the time at which the next batch will be abandoned.
     pub fn next_abandoned(&self) -> Option<Time> {
         let atomic = self.batches.open.values().map(|open| open.last + TIMEOUT).min();
-        atomic.into_iter().chain(self.next_dropped()).min()
+        atomic.into_iter().chain(self.next_idle()).min()
     }
 
     /// Abandons the batches that have waited for too long, and returns them.
@@ -59,7 +59,7 @@ impl Leader {
             }
             !is_late
         });
-        late.extend(self.drop_silent(now));
+        late.extend(self.abandon_idle(now));
         late
     }
 
@@ -71,25 +71,25 @@ impl Leader {
 
 impl Stream {
     /// Checks a message of an atomic batch, and returns what to do with it.
-    pub(super) fn take_of_batch(
+    pub(super) fn check_batch_message(
         &self,
         leader: &mut Leader,
         message: &Message,
-        known: &Known<'_>,
+        known: &KnownHeaders<'_>,
         arrival: Arrival<'_>,
-    ) -> Taken {
+    ) -> PublishDecision {
         let id = known.batch_id.unwrap_or_default();
         if let Err(error) = self.may_be_batched(message) {
-            return Taken::refused(error);
+            return PublishDecision::refused(error);
         }
         if !self.config.allow_atomic {
-            return Taken::refused(ApiError::BATCH_DISABLED);
+            return PublishDecision::refused(ApiError::BATCH_DISABLED);
         }
         if id.len() > MAX_ID {
-            return Taken::refused(ApiError::BATCH_INVALID_ID);
+            return PublishDecision::refused(ApiError::BATCH_INVALID_ID);
         }
         let Some(number) = known.batch_seq.and_then(|text| text.parse::<u64>().ok()) else {
-            return Taken::refused(ApiError::BATCH_MISSING_SEQUENCE);
+            return PublishDecision::refused(ApiError::BATCH_MISSING_SEQUENCE);
         };
         let batches = &mut leader.batches.open;
         let abandoned = |reason| Some(Abandoned { id: id.into(), reason });
@@ -97,14 +97,14 @@ impl Stream {
         if waiting == 0 {
             if number != 1 {
                 let stored = number.saturating_sub(u64::from(known.batch_commit == Some("eob")));
-                return Taken::refused(if stored > MAX_MESSAGES as u64 {
+                return PublishDecision::refused(if stored > MAX_MESSAGES as u64 {
                     ApiError::batch_too_large(MAX_MESSAGES)
                 } else {
                     ApiError::BATCH_INCOMPLETE
                 });
             }
             if batches.len() >= MAX_BATCHES {
-                return Taken::refused(ApiError::BATCH_TOO_MANY_INFLIGHT);
+                return PublishDecision::refused(ApiError::BATCH_TOO_MANY_INFLIGHT);
             }
         }
         let (ends, stores) = match known.batch_commit {
@@ -113,25 +113,25 @@ impl Stream {
             Some("eob") => (true, false),
             Some(_) => {
                 batches.remove(id);
-                return Taken::refused(ApiError::BATCH_INVALID_COMMIT);
+                return PublishDecision::refused(ApiError::BATCH_INVALID_COMMIT);
             }
         };
         if number != waiting as u64 + 1 || (waiting == 0 && !stores) {
             let was_open = batches.remove(id).is_some();
             let abandoned = was_open.then(|| abandoned("incomplete")).flatten();
-            return Taken::Refused { error: ApiError::BATCH_INCOMPLETE, abandoned };
+            return PublishDecision::Refused { error: ApiError::BATCH_INCOMPLETE, abandoned };
         }
         if stores && waiting == MAX_MESSAGES {
             batches.remove(id);
             let error = ApiError::batch_too_large(MAX_MESSAGES);
-            return Taken::Refused { error, abandoned: abandoned("large") };
+            return PublishDecision::Refused { error, abandoned: abandoned("large") };
         }
         if !ends {
-            let new = || Open { messages: Vec::new(), last: arrival.now };
+            let new = || AtomicBatch { messages: Vec::new(), last: arrival.now };
             let open = batches.entry(id.into()).or_insert_with(new);
             open.messages.push(message.clone());
             open.last = arrival.now;
-            return Taken::Staged { batch: id.into(), number };
+            return PublishDecision::Staged { batch: id.into(), number };
         }
         let mut messages = batches.remove(id).map(|open| open.messages).unwrap_or_default();
         if stores {
@@ -139,22 +139,22 @@ impl Stream {
         } else if let Some(last) = messages.last_mut() {
             *last = last.clone().with_header(COMMIT, "1");
         }
-        match self.try_batch(leader, &messages, arrival) {
+        match self.check_batch(leader, &messages, arrival) {
             Ok(messages) => {
                 let (id, reply) = (id.into(), message.reply.clone());
-                Taken::Command(StreamCommand::Batch(Batch { id, reply, messages }))
+                PublishDecision::Command(StreamCommand::Batch(Batch { id, reply, messages }))
             }
             Err(error) => {
                 let unsupported = error.err_code == 10177;
                 let abandoned = unsupported.then(|| abandoned("unsupported")).flatten();
-                Taken::Refused { error, abandoned }
+                PublishDecision::Refused { error, abandoned }
             }
         }
     }
 
     /// Checks the messages of a batch one after the other, each as if the previous ones were in flight. A
     /// batch is checked in the order of a replicated stream, even if it has one replica.
-    fn try_batch(
+    fn check_batch(
         &self,
         leader: &Leader,
         messages: &[Message],
@@ -164,12 +164,12 @@ impl Stream {
         let mut earlier = Vec::new();
         let mut checked = Vec::with_capacity(messages.len());
         for message in messages {
-            let known = Known::of(message);
+            let known = KnownHeaders::of(message);
             if known.expected_last_msg_id.is_some() {
                 return Err(ApiError::batch_unsupported_header("Nats-Expected-Last-Msg-Id"));
             }
             let Arrival { now, wanted, .. } = arrival;
-            let trial = Trial {
+            let candidate = Candidate {
                 stream: self,
                 message,
                 known,
@@ -178,7 +178,7 @@ impl Stream {
                 earlier: &earlier,
                 wanted,
             };
-            match trial.replicated() {
+            match candidate.replicated() {
                 Ok(Verdict::Store { wanted, total }) => {
                     let publication = self.publication(message, &known, now, wanted, total);
                     inflight.proposed(self, &publication.message);

@@ -12,10 +12,10 @@ use crate::nats::api::{ApiError, FlowReply, PubAck};
 use crate::nats::{Message, Subject};
 
 use super::Stream;
-use super::arrive::{Arrival, Taken, Tried};
-use super::batch::Abandoned;
-use super::known::Known;
+use super::atomic_batch::Abandoned;
+use super::headers::KnownHeaders;
 use super::leader::Leader;
+use super::publish::{Arrival, Checked, PublishDecision};
 
 const MARK: &str = ".$FI";
 /// The time without a message after which a batch is dropped.
@@ -28,20 +28,20 @@ const FIRST_FLOW: u64 = 500;
 const MAX_FLOW: u64 = 65_535;
 
 /// The replies to the publisher of a fast batch, with their subjects.
-pub type Told = Vec<(Subject, Bytes)>;
+pub type FastReplies = Vec<(Subject, Bytes)>;
 
 /// The fast batches of a stream.
 #[derive(Debug, Clone, Default)]
 pub(super) struct FastBatches {
-    open: BTreeMap<Arc<str>, Open>,
+    open: BTreeMap<Arc<str>, FastBatch>,
 }
 
 #[derive(Debug, Clone)]
-struct Open {
+struct FastBatch {
     /// The number of messages between two acknowledgements.
     flow: u64,
     /// True if the batch continues when messages are missing or refused.
-    goes_on: bool,
+    allows_gaps: bool,
     /// The number of the last message that arrived.
     last: u64,
     /// The numbers of the last message that was stored, and of the last one acknowledged.
@@ -59,10 +59,10 @@ struct Open {
 
 /// The content of a reply subject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Control<'a> {
+struct ReplySubject<'a> {
     id: &'a str,
     flow: u64,
-    goes_on: bool,
+    allows_gaps: bool,
     number: u64,
     operation: Operation,
 }
@@ -83,7 +83,7 @@ pub fn is_fast(reply: &str) -> bool {
     reply.ends_with(MARK)
 }
 
-impl<'a> Control<'a> {
+impl<'a> ReplySubject<'a> {
     fn parse(reply: &'a str) -> Option<Self> {
         let mut tokens = reply.strip_suffix(MARK)?.rsplit('.');
         let operation = match tokens.next()? {
@@ -95,7 +95,7 @@ impl<'a> Control<'a> {
             _ => return None,
         };
         let number = tokens.next()?.parse().ok()?;
-        let goes_on = match tokens.next()? {
+        let allows_gaps = match tokens.next()? {
             "ok" => true,
             "fail" => false,
             _ => return None,
@@ -105,19 +105,19 @@ impl<'a> Control<'a> {
         let id = tokens.next()?;
         // The inbox precedes all this.
         tokens.next().filter(|inbox| !inbox.is_empty())?;
-        Some(Self { id, flow: flow.min(MAX_FLOW), goes_on, number, operation })
+        Some(Self { id, flow: flow.min(MAX_FLOW), allows_gaps, number, operation })
     }
 }
 
-fn told(reply: &Subject, what: &FlowReply) -> (Subject, Bytes) {
+fn flow_reply(reply: &Subject, what: &FlowReply) -> (Subject, Bytes) {
     (Arc::clone(reply), what.to_json())
 }
 
 impl Leader {
     /// Handles a stored message of a fast batch. `ack` would be its acknowledgement outside a batch; returns
     /// the replies to send instead.
-    pub fn stored_of_batch(&mut self, reply: &Subject, ack: &PubAck) -> Told {
-        let Some(control) = Control::parse(reply) else { return Vec::new() };
+    pub fn ack_fast_message(&mut self, reply: &Subject, ack: &PubAck) -> FastReplies {
+        let Some(control) = ReplySubject::parse(reply) else { return Vec::new() };
         let Some(open) = self.fast.open.get_mut(control.id) else { return Vec::new() };
         open.inflight = open.inflight.saturating_sub(1);
         open.stored = open.stored.max(control.number);
@@ -126,7 +126,7 @@ impl Leader {
         let ends = open.end.as_ref().is_some_and(|(_, last)| open.stored >= *last);
         if !ends && open.stored.saturating_sub(open.acknowledged) >= open.flow {
             open.acknowledged = open.stored;
-            all.push(told(reply, &FlowReply::Ack { seq: open.stored, msgs: open.flow }));
+            all.push(flow_reply(reply, &FlowReply::Ack { seq: open.stored, msgs: open.flow }));
         }
         all.extend(self.finish(control.id, ack));
         all
@@ -148,11 +148,11 @@ impl Leader {
         Some((reply, ack.to_json()))
     }
 
-    pub(super) fn next_dropped(&self) -> Option<Time> {
+    pub(super) fn next_idle(&self) -> Option<Time> {
         self.fast.open.values().map(|open| open.heard + TIMEOUT).min()
     }
 
-    pub(super) fn drop_silent(&mut self, now: Time) -> Vec<Abandoned> {
+    pub(super) fn abandon_idle(&mut self, now: Time) -> Vec<Abandoned> {
         let mut late = Vec::new();
         self.fast.open.retain(|id, open| {
             let is_late = open.heard + TIMEOUT <= now;
@@ -167,27 +167,29 @@ impl Leader {
 
 impl Stream {
     /// Checks a message of a fast batch, and returns what to do with it.
-    pub(super) fn take_of_fast_batch(
+    pub(super) fn check_fast_message(
         &self,
         leader: &mut Leader,
         message: &Message,
-        known: Known<'_>,
+        known: KnownHeaders<'_>,
         arrival: Arrival<'_>,
-    ) -> Taken {
-        let Some(reply) = &message.reply else { return Taken::refused(ApiError::FAST_PATTERN) };
+    ) -> PublishDecision {
+        let Some(reply) = &message.reply else {
+            return PublishDecision::refused(ApiError::FAST_PATTERN);
+        };
         if let Err(error) = self.may_be_batched(message) {
-            return Taken::refused(error);
+            return PublishDecision::refused(error);
         }
         if !self.config.allow_batched {
-            return Taken::refused(ApiError::FAST_DISABLED);
+            return PublishDecision::refused(ApiError::FAST_DISABLED);
         }
-        let Some(control) = Control::parse(reply) else {
-            return Taken::refused(ApiError::FAST_PATTERN);
+        let Some(control) = ReplySubject::parse(reply) else {
+            return PublishDecision::refused(ApiError::FAST_PATTERN);
         };
-        let Control { id, number, operation, .. } = control;
+        let ReplySubject { id, number, operation, .. } = control;
         let ack = PubAck::stored(&self.config.name, arrival.domain, 0);
         if id.len() > MAX_ID {
-            return Taken::refused(ApiError::FAST_INVALID_ID);
+            return PublishDecision::refused(ApiError::FAST_INVALID_ID);
         }
         let mut all = Vec::new();
         // A message that is its whole batch starts and ends it.
@@ -195,31 +197,31 @@ impl Stream {
         if operation == Operation::Start || (is_whole && !leader.fast.open.contains_key(id)) {
             match Self::start_fast_batch(leader, &control, arrival.now) {
                 Ok(_) if is_whole => {}
-                Ok(flow) => all.push(told(reply, &FlowReply::Ack { seq: 0, msgs: flow })),
-                Err(error) => return Taken::refused(error),
+                Ok(flow) => all.push(flow_reply(reply, &FlowReply::Ack { seq: 0, msgs: flow })),
+                Err(error) => return PublishDecision::refused(error),
             }
         }
         let Some(open) = leader.fast.open.get_mut(id) else {
-            return Taken::refused(match (operation, number) {
+            return PublishDecision::refused(match (operation, number) {
                 (Operation::End, 1) => ApiError::FAST_PATTERN,
                 _ => ApiError::FAST_UNKNOWN_ID,
             });
         };
         open.heard = arrival.now;
         if operation == Operation::Ping {
-            all.push(told(reply, &FlowReply::Ack { seq: open.stored, msgs: open.flow }));
-            return Taken::Fast { told: all, command: None };
+            all.push(flow_reply(reply, &FlowReply::Ack { seq: open.stored, msgs: open.flow }));
+            return PublishDecision::Fast { replies: all, command: None };
         }
         if open.end.is_some() || number <= open.last {
-            return Taken::Fast { told: all, command: None };
+            return PublishDecision::Fast { replies: all, command: None };
         }
         let expected = open.last + 1;
         if number > expected {
-            all.push(told(reply, &FlowReply::Gap { last_seq: expected, seq: number }));
-            if !open.goes_on {
+            all.push(flow_reply(reply, &FlowReply::Gap { last_seq: expected, seq: number }));
+            if !open.allows_gaps {
                 open.end = Some((Arc::clone(reply), open.last));
                 all.extend(leader.finish(id, &ack));
-                return Taken::Fast { told: all, command: None };
+                return PublishDecision::Fast { replies: all, command: None };
             }
         }
         open.last = number;
@@ -227,18 +229,18 @@ impl Stream {
             open.last = number - 1;
             open.end = Some((Arc::clone(reply), open.last));
             all.extend(leader.finish(id, &ack));
-            return Taken::Fast { told: all, command: None };
+            return PublishDecision::Fast { replies: all, command: None };
         }
-        let result = self.try_one(leader, message, known, arrival);
-        go_on_with(leader, reply, &control, result, all, &ack)
+        let result = self.check_single(leader, message, known, arrival);
+        continue_batch(leader, reply, &control, result, all, &ack)
     }
 
     fn start_fast_batch(
         leader: &mut Leader,
-        control: &Control<'_>,
+        control: &ReplySubject<'_>,
         now: Time,
     ) -> Result<u64, ApiError> {
-        let Control { id, flow, goes_on, number, .. } = *control;
+        let ReplySubject { id, flow, allows_gaps, number, .. } = *control;
         let open = &mut leader.fast.open;
         if number != 1 || open.contains_key(id) {
             return Err(ApiError::FAST_PATTERN);
@@ -248,9 +250,9 @@ impl Stream {
         }
         // If other batches are open, a new one starts slowly.
         let flow = if open.is_empty() { flow.min(FIRST_FLOW) } else { 1 };
-        let batch = Open {
+        let batch = FastBatch {
             flow,
-            goes_on,
+            allows_gaps,
             last: 0,
             stored: 0,
             acknowledged: 0,
@@ -265,47 +267,47 @@ impl Stream {
 }
 
 /// Continues or ends a batch after the checks of one message.
-fn go_on_with(
+fn continue_batch(
     leader: &mut Leader,
     reply: &Subject,
-    control: &Control<'_>,
-    result: Result<Tried, ApiError>,
-    mut all: Told,
+    control: &ReplySubject<'_>,
+    result: Result<Checked, ApiError>,
+    mut all: FastReplies,
     ack: &PubAck,
-) -> Taken {
-    let Control { id, number, operation, .. } = *control;
+) -> PublishDecision {
+    let ReplySubject { id, number, operation, .. } = *control;
     let Some(open) = leader.fast.open.get_mut(id) else {
-        return Taken::refused(ApiError::FAST_UNKNOWN_ID);
+        return PublishDecision::refused(ApiError::FAST_UNKNOWN_ID);
     };
     if operation == Operation::Commit {
         open.end = Some((Arc::clone(reply), number));
     }
     match result {
-        Ok(Tried::Store(command)) => {
+        Ok(Checked::Store(command)) => {
             open.inflight += 1;
-            return Taken::Fast { told: all, command: Some(command) };
+            return PublishDecision::Fast { replies: all, command: Some(command) };
         }
         // It was stored before, so nothing more needs to be done.
-        Ok(Tried::Duplicate(_)) => open.stored = open.stored.max(number),
+        Ok(Checked::Duplicate(_)) => open.stored = open.stored.max(number),
         Err(error) => {
-            if number == 1 && !open.goes_on {
+            if number == 1 && !open.allows_gaps {
                 leader.fast.open.remove(id);
                 if all.is_empty() {
-                    return Taken::refused(error);
+                    return PublishDecision::refused(error);
                 }
                 let refused = PubAck::refused(&ack.stream, error).to_json();
                 all.push((Arc::clone(reply), refused));
-                return Taken::Fast { told: all, command: None };
+                return PublishDecision::Fast { replies: all, command: None };
             }
-            all.push(told(reply, &FlowReply::Err { seq: number, error }));
+            all.push(flow_reply(reply, &FlowReply::Err { seq: number, error }));
             // The batch ends before this message.
-            if !open.goes_on || operation == Operation::Commit {
+            if !open.allows_gaps || operation == Operation::Commit {
                 open.end = Some((Arc::clone(reply), number - 1));
             }
         }
     }
     all.extend(leader.finish(id, ack));
-    Taken::Fast { told: all, command: None }
+    PublishDecision::Fast { replies: all, command: None }
 }
 
 #[cfg(test)]
@@ -314,16 +316,16 @@ mod tests {
 
     #[test]
     fn a_reply_says_what_a_message_is_to_its_batch() {
-        let control = Control::parse("_INBOX.a.b.17.fail.3.2.$FI").unwrap();
+        let control = ReplySubject::parse("_INBOX.a.b.17.fail.3.2.$FI").unwrap();
         let operation = Operation::Commit;
-        let expected = Control { id: "b", flow: 17, goes_on: false, number: 3, operation };
+        let expected = ReplySubject { id: "b", flow: 17, allows_gaps: false, number: 3, operation };
         assert_eq!(control, expected);
-        assert_eq!(Control::parse("in.b.-1.ok.1.0.$FI").unwrap().flow, DEFAULT_FLOW);
-        assert_eq!(Control::parse("in.b.99999.ok.1.0.$FI").unwrap().flow, MAX_FLOW);
+        assert_eq!(ReplySubject::parse("in.b.-1.ok.1.0.$FI").unwrap().flow, DEFAULT_FLOW);
+        assert_eq!(ReplySubject::parse("in.b.99999.ok.1.0.$FI").unwrap().flow, MAX_FLOW);
         for wrong in
             ["b.1.ok.1.0.$FI", "in.b.1.ok.1.5.$FI", "in.b.1.no.1.0.$FI", "in.b.1.ok.x.0.$FI", "$FI"]
         {
-            assert_eq!(Control::parse(wrong), None, "{wrong}");
+            assert_eq!(ReplySubject::parse(wrong), None, "{wrong}");
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::stream::{StreamCommand, Taken};
+use crate::jetstream::stream::{PublishDecision, StreamCommand};
 use crate::kernel::Time;
 use crate::nats::api::{ApiError, TraceStep};
 use crate::nats::{LAST_SUBJECT_SEQUENCE, Message, TRACE_DEST, TRACE_DISABLED};
@@ -70,35 +70,35 @@ impl Traces {
     /// Records a stream's decision about a traced message. `next`: the index of the entry that would store
     /// it, if the stream is replicated. Returns the trace if it is complete, and whether the message is
     /// handled further.
-    pub(crate) fn taken(
+    pub(crate) fn record_decision(
         &mut self,
         now: Time,
         TracedArrival { at, message, .. }: &TracedArrival,
-        taken: &Taken,
+        decision: &PublishDecision,
         next: Option<u64>,
     ) -> (Option<Trace>, bool) {
         let Some(waiting) = self.waiting.get_mut(*at) else { return (None, true) };
         let only = waiting.trace.only;
-        let (mut goes_on, mut unwanted) = (!only, false);
+        let (mut proceeds, mut unwanted) = (!only, false);
         let (mut subject, mut error) = (None, None);
-        match taken {
-            Taken::Command(StreamCommand::Publish(publication)) => {
+        match decision {
+            PublishDecision::Command(StreamCommand::Publish(publication)) => {
                 subject = Some(&publication.message.subject);
                 unwanted = !publication.wanted;
                 // If this server alone is a quorum, the entry is applied before its index is known.
                 waiting.index = next.filter(|_| !only);
             }
-            Taken::Duplicate(_) => {
-                goes_on = true;
+            PublishDecision::Duplicate(_) => {
+                proceeds = true;
                 error = Some("msgid is duplicate".to_owned());
             }
             // Whether there is room is only checked when a message is really stored.
-            Taken::Refused { error: why, .. } if only && why.err_code == FULL => {
+            PublishDecision::Refused { error: why, .. } if only && why.err_code == FULL => {
                 subject = Some(&message.subject);
             }
-            Taken::Refused { error: why, .. } => {
-                goes_on = true;
-                error = Some(in_words(why, message, next.map(|_| &*waiting.stream)));
+            PublishDecision::Refused { error: why, .. } => {
+                proceeds = true;
+                error = Some(trace_error_text(why, message, next.map(|_| &*waiting.stream)));
                 subject = Some(&message.subject).filter(|_| why.err_code == FULL && next.is_none());
             }
             _ => {}
@@ -111,7 +111,7 @@ impl Traces {
             ..TraceStep::new(TraceStep::STREAM, now)
         });
         let is_complete = waiting.index.is_none();
-        (is_complete.then(|| self.waiting.remove(*at).trace), goes_on)
+        (is_complete.then(|| self.waiting.remove(*at).trace), proceeds)
     }
 
     /// Returns the trace of a message whose entry a stream has applied.
@@ -124,7 +124,7 @@ impl Traces {
 
 /// Returns why a stream rejects a message, in the words of traces, which are not always those of its
 /// answer.
-fn in_words(error: &ApiError, message: &Message, replicated: Option<&str>) -> String {
+fn trace_error_text(error: &ApiError, message: &Message, replicated: Option<&str>) -> String {
     let text = &*error.description;
     let found = text.split_once(": ").map_or("", |(_, found)| found);
     let wanted = |header| message.header(header).unwrap_or_default();

@@ -3,7 +3,7 @@
 //! The effects of an event follow it in the trace. The events of an unacknowledged message form one chain: it
 //! was delivered, so its ack wait ran out, so it is redelivered.
 
-use crate::jetstream::consumer::{ConsumerCommand, Happening};
+use crate::jetstream::consumer::{ConsumerCommand, ConsumerEvent};
 use crate::kernel::EventId;
 use crate::nats::api::AckPolicy;
 use crate::server::{ConsumerNote, Context, Delivery, Redelivery};
@@ -13,7 +13,7 @@ use super::consumer::LastEvent;
 
 impl HostedConsumer {
     /// Records a delivery, which becomes the cause of what follows.
-    pub(crate) fn delivers(&mut self, cx: &mut Context<'_>, delivery: Delivery) {
+    pub(crate) fn record_delivery(&mut self, cx: &mut Context<'_>, delivery: Delivery) {
         let seq = delivery.seq;
         let last = self.last_events.get(&seq).copied();
         // In a replicated consumer, the proposal of the delivery already has the cause.
@@ -41,22 +41,26 @@ impl HostedConsumer {
     }
 
     /// Records an event that no other output reports. Returns the cause of the following outputs.
-    pub(crate) fn happened(&mut self, cx: &mut Context<'_>, happening: Happening) -> EventId {
+    pub(crate) fn record_event(
+        &mut self,
+        cx: &mut Context<'_>,
+        consumer_event: ConsumerEvent,
+    ) -> EventId {
         let before = cx.cause();
-        let (what, last) = match happening {
-            Happening::PullQueued { reply, batch } => {
+        let (what, last) = match consumer_event {
+            ConsumerEvent::PullQueued { reply, batch } => {
                 (ConsumerNote::PullWaits { reply, batch }, None)
             }
-            Happening::Postponed { to } => {
+            ConsumerEvent::Postponed { to } => {
                 self.postponed.push((to, before));
                 return before;
             }
-            Happening::Resumed { to } => {
+            ConsumerEvent::Resumed { to } => {
                 let asked = self.postponed.iter().find(|(asked, _)| *asked == to);
                 return asked.map_or(before, |(_, reason)| *reason);
             }
-            Happening::PullForgotten { reply } => (ConsumerNote::PullForgotten { reply }, None),
-            Happening::Acked { sseq, all } => {
+            ConsumerEvent::PullForgotten { reply } => (ConsumerNote::PullForgotten { reply }, None),
+            ConsumerEvent::Acked { sseq, all } => {
                 self.last_events.remove(&sseq);
                 if all {
                     let known = self.last_events.iter().map(|(seq, _)| *seq);
@@ -67,17 +71,17 @@ impl HostedConsumer {
                 }
                 (ConsumerNote::Acked { seq: sseq, all }, None)
             }
-            Happening::Nak { sseq, delay } => {
+            ConsumerEvent::Nak { sseq, delay } => {
                 (ConsumerNote::Nak { seq: sseq, delay }, Some((sseq, Redelivery::Nak)))
             }
-            Happening::InProgress { sseq } => {
+            ConsumerEvent::InProgress { sseq } => {
                 (ConsumerNote::InProgress { seq: sseq }, Some((sseq, Redelivery::Unknown)))
             }
-            Happening::Terminated { sseq } => {
+            ConsumerEvent::Terminated { sseq } => {
                 self.last_events.remove(&sseq);
                 (ConsumerNote::Terminated { seq: sseq }, None)
             }
-            Happening::AckWaitOver { sseqs } => {
+            ConsumerEvent::AckWaitOver { sseqs } => {
                 for &seq in sseqs.iter() {
                     let last = self.last_events.get(&seq).copied();
                     // The delay of a negative acknowledgement ends as an ack wait does.
@@ -91,12 +95,12 @@ impl HostedConsumer {
                 }
                 return before;
             }
-            Happening::GaveUp { sseq, deliveries } => {
+            ConsumerEvent::GaveUp { sseq, deliveries } => {
                 let last = self.last_events.remove(&sseq);
                 cx.because(last.map_or(before, |last| last.event));
                 (ConsumerNote::GaveUp { seq: sseq, deliveries }, None)
             }
-            Happening::Stalled { pending } => (ConsumerNote::Stalled { pending }, None),
+            ConsumerEvent::Stalled { pending } => (ConsumerNote::Stalled { pending }, None),
         };
         let event = cx.note(self.note(what));
         if let Some((seq, again)) = last {

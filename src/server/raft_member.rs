@@ -96,13 +96,13 @@ pub(crate) enum GroupCall {
     /// Leads a group that this member has founded, without waiting for an election timeout.
     LeadAlone,
     /// Ends the group, as its only member.
-    Conclude,
+    CommitAll,
     /// Sets the servers that have replicas.
     Contacts(Vec<PeerId>),
     /// Changes the members.
     ChangePeers(Vec<PeerId>),
     /// Sends its entries to servers that are no members yet.
-    Greet,
+    ProbeContacts,
     /// Sets a bias of the next election.
     Bias(Option<ElectionBias>),
 }
@@ -158,12 +158,12 @@ impl Member {
                 let _ = raft.step_down(now, to, &mut out);
             }
             GroupCall::LeadAlone => raft.lead_alone(now, &mut out),
-            GroupCall::Conclude => raft.conclude(&mut out),
+            GroupCall::CommitAll => raft.commit_all(&mut out),
             GroupCall::Contacts(peers) => raft.set_contacts(now, peers, &mut out),
             GroupCall::ChangePeers(peers) => {
                 raft.change_peers(now, peers, &mut out);
             }
-            GroupCall::Greet => raft.greet(&mut out),
+            GroupCall::ProbeContacts => raft.probe_contacts(&mut out),
             GroupCall::Bias(bias) => raft.set_bias(now, bias),
         }
         out
@@ -189,7 +189,7 @@ impl Member {
         let timing = Timing::default();
         let config = Config { id: me.0, peers: vec![me.0], preferred: true, timing };
         let rng = cx.rng().fork(group);
-        Self::new(Raft::take_up(config, rng, cx.now(), state))
+        Self::new(Raft::with_state(config, rng, cx.now(), state))
     }
 }
 

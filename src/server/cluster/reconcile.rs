@@ -3,43 +3,47 @@
 use std::sync::Arc;
 
 use crate::kernel::ProcId;
-use crate::server::group::Member;
+use crate::server::raft_member::Member;
 
 use super::Cluster;
 
 /// The effect of an assignment on a local replica.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
+pub(crate) enum ReconcileAction {
     /// It continues; only the other servers of its group may change.
-    Stays,
+    Keep,
     /// It had no group and founds one.
-    Founds(Arc<str>),
+    FoundGroup(Arc<str>),
     /// It was the last member of its group, which ends.
-    IsAlone,
+    BecomeUnreplicated,
     /// It is removed: it belongs to a deleted stream, or to other servers now.
-    Goes,
+    Remove,
 }
 
 impl Cluster {
     /// Returns the effect on a local replica in `group`, if it is assigned to the servers `home` and the
     /// group `assigned`.
-    pub(crate) fn fate(
+    pub(crate) fn reconcile_action(
         &self,
         home: &[ProcId],
         assigned: Option<&Arc<str>>,
         group: Option<&(Arc<str>, Member)>,
-    ) -> Fate {
+    ) -> ReconcileAction {
         let me = self.config.me;
         let is_sole = |member: &Member| member.raft.peers() == [me.0];
         match (assigned, group) {
-            _ if !home.contains(&me) => Fate::Goes,
-            (None, None) => Fate::Stays,
-            (Some(assigned), Some((known, _))) if assigned == known => Fate::Stays,
-            (None, Some((_, member))) if is_sole(member) => Fate::IsAlone,
+            _ if !home.contains(&me) => ReconcileAction::Remove,
+            (None, None) => ReconcileAction::Keep,
+            (Some(assigned), Some((known, _))) if assigned == known => ReconcileAction::Keep,
+            (None, Some((_, member))) if is_sole(member) => ReconcileAction::BecomeUnreplicated,
             // This server was offline: its group ended meanwhile, and a new one begins.
-            (Some(_), Some((_, member))) if home == [me] && is_sole(member) => Fate::IsAlone,
-            (Some(assigned), None) if home == [me] => Fate::Founds(Arc::clone(assigned)),
-            _ => Fate::Goes,
+            (Some(_), Some((_, member))) if home == [me] && is_sole(member) => {
+                ReconcileAction::BecomeUnreplicated
+            }
+            (Some(assigned), None) if home == [me] => {
+                ReconcileAction::FoundGroup(Arc::clone(assigned))
+            }
+            _ => ReconcileAction::Remove,
         }
     }
 }

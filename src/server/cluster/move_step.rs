@@ -2,12 +2,12 @@
 
 use crate::jetstream::raft::{PeerId, quorum};
 use crate::kernel::{ProcId, Time};
-use crate::server::group::GroupRaft;
 use crate::server::meta::Desired;
+use crate::server::raft_member::GroupRaft;
 
 /// The next step for the leader of a group that moves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Next {
+pub(crate) enum NextMoveStep {
     /// Nothing yet: it does not lead, or the previous change is not committed.
     Wait,
     /// Choose the servers that stay.
@@ -21,17 +21,20 @@ pub(crate) enum Next {
     /// Remove a member.
     Remove(PeerId),
     /// Transfer the leadership to a member that stays.
-    HandOver(PeerId),
+    TransferLeadership(PeerId),
     /// Wait for a member that stays and could lead.
-    Heir,
+    AwaitSuccessor,
     /// Report that the move is done.
     Finish,
 }
 
-impl Next {
+impl NextMoveStep {
     /// Returns whether all new servers are members.
     pub(crate) fn is_complete(self) -> bool {
-        matches!(self, Self::Remove(_) | Self::HandOver(_) | Self::Heir | Self::Finish)
+        matches!(
+            self,
+            Self::Remove(_) | Self::TransferLeadership(_) | Self::AwaitSuccessor | Self::Finish
+        )
     }
 }
 
@@ -43,19 +46,19 @@ pub(super) fn next(
     raft: &GroupRaft,
     now: Time,
     is_offline: &dyn Fn(ProcId) -> bool,
-) -> Next {
+) -> NextMoveStep {
     if !raft.is_established() || raft.is_changing_peers() {
-        return Next::Wait;
+        return NextMoveStep::Wait;
     }
     if desired.peers.is_empty() {
-        return Next::Select;
+        return NextMoveStep::Select;
     }
     if desired.peers.iter().any(|peer| !home.contains(peer)) {
-        return Next::Expand;
+        return NextMoveStep::Expand;
     }
     let to_come = || desired.peers.iter().filter(|peer| !raft.is_member(peer.0));
     if let Some(ready) = to_come().find(|peer| has_everything(raft, peer.0, now)) {
-        return Next::Add(ready.0);
+        return NextMoveStep::Add(ready.0);
     }
     if let Some(first) = to_come().next() {
         // An offline server cannot catch up. It is added if the others are a quorum without it.
@@ -63,20 +66,20 @@ pub(super) fn next(
         let here = raft.peers().iter().filter(|peer| is_here(raft, **peer, now)).count();
         let all_gone = to_come().all(|peer| is_offline(*peer));
         return if all_gone && here >= quorum(members) {
-            Next::Add(first.0)
+            NextMoveStep::Add(first.0)
         } else {
-            Next::CatchUp
+            NextMoveStep::CatchUp
         };
     }
     let stays = |peer: &PeerId| desired.peers.contains(&ProcId(*peer));
     if !stays(&raft.id()) {
-        let heirs = raft.peers().iter().filter(|peer| stays(peer));
-        let heir = heirs.copied().find(|peer| has_everything(raft, *peer, now));
-        return heir.map_or(Next::Heir, Next::HandOver);
+        let successors = raft.peers().iter().filter(|peer| stays(peer));
+        let successor = successors.copied().find(|peer| has_everything(raft, *peer, now));
+        return successor.map_or(NextMoveStep::AwaitSuccessor, NextMoveStep::TransferLeadership);
     }
     match raft.peers().iter().rev().find(|peer| !stays(peer)) {
-        Some(gone) => Next::Remove(*gone),
-        None => Next::Finish,
+        Some(gone) => NextMoveStep::Remove(*gone),
+        None => NextMoveStep::Finish,
     }
 }
 

@@ -15,9 +15,9 @@ pub(super) fn choose<'a>(
     members: &'a [Target],
     origin: Origin<'_>,
     rng: &mut Rng,
-    may_get: impl Fn(&Target) -> bool,
+    may_route: impl Fn(&Target) -> bool,
 ) -> Option<&'a Target> {
-    let able = |member: &&Target| may_get(member);
+    let able = |member: &&Target| may_route(member);
     if matches!(origin, Origin::Route { .. }) {
         // Another server has chosen this one, and counted only the members here.
         let here: Vec<&Target> =
@@ -26,7 +26,7 @@ pub(super) fn choose<'a>(
             return here.get(rng.below(here.len() as u64) as usize).copied();
         }
     }
-    if !members.iter().any(&may_get) {
+    if !members.iter().any(&may_route) {
         return None;
     }
     let start = rng.below(members.len() as u64) as usize;

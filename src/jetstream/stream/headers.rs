@@ -8,7 +8,7 @@ pub(super) const SCHEDULE: &str = "Nats-Schedule";
 /// The headers that a stream acts on, read in one pass; each value as the server finds it: exact case, first
 /// occurrence, an empty one counts as absent.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct Known<'a> {
+pub(super) struct KnownHeaders<'a> {
     pub(super) msg_id: Option<&'a str>,
     pub(super) expected_stream: Option<&'a str>,
     pub(super) expected_last_seq: Option<u64>,
@@ -32,7 +32,7 @@ pub(super) struct Known<'a> {
     pub(super) scheduler: Option<&'a str>,
 }
 
-impl<'a> Known<'a> {
+impl<'a> KnownHeaders<'a> {
     /// Reads the headers of a message.
     pub(super) fn of(message: &'a Message) -> Self {
         let mut known = Self::default();
@@ -133,12 +133,12 @@ mod tests {
         let block = "NATS/1.0\r\nNats-Msg-Id:\r\nNats-Msg-Id: late\r\nnats-ttl: 1s\r\n\
                      Nats-Expected-Last-Sequence: x\r\nNats-Rollup: a\r\nNats-Rollup: b\r\n\r\n";
         let message = Message::new("a", "").with_headers(Headers::from_block(block.as_bytes()));
-        let known = Known::of(&message);
+        let known = KnownHeaders::of(&message);
         assert_eq!(known.msg_id, None);
         assert_eq!(known.ttl, None);
         assert_eq!(known.expected_last_seq, Some(u64::MAX));
         assert_eq!(known.rollup, Some("a"));
         assert!(known.expects_anything() && !known.has_schedule());
-        assert_eq!(Known::of(&Message::new("a", "")), Known::default());
+        assert_eq!(KnownHeaders::of(&Message::new("a", "")), KnownHeaders::default());
     }
 }

@@ -6,14 +6,14 @@
 use std::sync::Arc;
 
 use super::log::{Log, Position};
-use super::member::{Raft, Received, State};
+use super::member::{Envelope, Raft, State};
 use super::message::LogEntry;
 use super::{Message, Output, PeerId};
 
 impl<E: Clone, S: Clone> Raft<E, S> {
     /// Accepts the sender as leader. Returns false if its term is over.
-    fn follow(&mut self, received: Received, out: &mut Vec<Output<E, S>>) -> bool {
-        let Received { now, from, term } = received;
+    fn follow(&mut self, received: Envelope, out: &mut Vec<Output<E, S>>) -> bool {
+        let Envelope { now, from, term } = received;
         if !self.volatile.transfer_asked {
             self.reset_election(now);
         }
@@ -34,7 +34,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     pub(super) fn on_append(
         &mut self,
-        received: Received,
+        received: Envelope,
         commit: u64,
         prev: Position,
         entries: &[Arc<LogEntry<E>>],
@@ -43,7 +43,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         if !self.follow(received, out) {
             return;
         }
-        self.volatile.told_commit = self.volatile.told_commit.max(commit);
+        self.volatile.leader_commit = self.volatile.leader_commit.max(commit);
         let last = self.disk.log.last();
         if prev.index > last.index {
             self.volatile.catching_up = true;
@@ -67,7 +67,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     /// Appends the entries it does not have yet.
     fn store(
         &mut self,
-        received: Received,
+        received: Envelope,
         entries: &[Arc<LogEntry<E>>],
         out: &mut Vec<Output<E, S>>,
     ) {
@@ -94,7 +94,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     pub(super) fn on_install_snapshot(
         &mut self,
-        received: Received,
+        received: Envelope,
         last: Position,
         peers: &Arc<[PeerId]>,
         snapshot: S,

@@ -7,10 +7,10 @@ use crate::kernel::Rng;
 use crate::nats::api::{ApiError, StreamSource};
 use crate::nats::{Headers, Message};
 
-use super::arrive::Arrival;
-use super::check::Trial;
-use super::known::Known;
+use super::check::Candidate;
+use super::headers::KnownHeaders;
 use super::leader::Leader;
+use super::publish::Arrival;
 use super::{Applied, Publication, Stream, StreamCommand};
 
 impl Stream {
@@ -18,7 +18,7 @@ impl Stream {
     ///
     /// # Errors
     /// The reason why it cannot be stored.
-    pub fn take_copy(
+    pub fn check_mirrored(
         &self,
         leader: &Leader,
         incoming: &Incoming,
@@ -26,11 +26,11 @@ impl Stream {
         rng: &mut Rng,
     ) -> Result<StreamCommand, ApiError> {
         let message = self.transformed(&incoming.message, rng).into_owned();
-        let trial = self.trial(leader, &message, arrival);
-        trial.copied()?;
-        let wanted = trial.is_wanted();
+        let candidate = self.candidate(leader, &message, arrival);
+        candidate.copied()?;
+        let wanted = candidate.is_wanted();
         if wanted {
-            trial.check_discard_new(false)?;
+            candidate.check_discard_new(false)?;
         }
         let publication = Publication { message: Arc::new(message), at: incoming.at, wanted };
         Ok(StreamCommand::Copy { publication, seq: incoming.seq })
@@ -40,7 +40,7 @@ impl Stream {
     ///
     /// # Errors
     /// The reason why it cannot be stored.
-    pub fn take_sourced(
+    pub fn check_sourced(
         &self,
         leader: &Leader,
         incoming: &Incoming,
@@ -48,29 +48,29 @@ impl Stream {
         rng: &mut Rng,
     ) -> Result<Option<StreamCommand>, ApiError> {
         let message = &*self.transformed(&incoming.message, rng);
-        let trial = self.trial(leader, message, arrival);
-        trial.copied()?;
-        if trial.duplicate_of().is_some() || trial.no_duplicate_in_flight().is_err() {
+        let candidate = self.candidate(leader, message, arrival);
+        candidate.copied()?;
+        if candidate.duplicate_of().is_some() || candidate.no_duplicate_in_flight().is_err() {
             return Ok(None);
         }
-        let total = trial.total()?;
-        let wanted = trial.is_wanted();
+        let total = candidate.total()?;
+        let wanted = candidate.is_wanted();
         if wanted {
-            trial.check_discard_new(arrival.replicated)?;
+            candidate.check_discard_new(arrival.replicated)?;
         }
-        let publication = self.publication(message, &trial.known, arrival.now, wanted, total);
+        let publication = self.publication(message, &candidate.known, arrival.now, wanted, total);
         Ok(Some(StreamCommand::Publish(publication)))
     }
 
-    fn trial<'a>(
+    fn candidate<'a>(
         &'a self,
         leader: &'a Leader,
         message: &'a Message,
         arrival: Arrival<'a>,
-    ) -> Trial<'a> {
+    ) -> Candidate<'a> {
         let Arrival { now, wanted, .. } = arrival;
-        let (known, inflight) = (Known::of(message), &leader.inflight);
-        Trial { stream: self, message, known, now, inflight, earlier: &[], wanted }
+        let (known, inflight) = (KnownHeaders::of(message), &leader.inflight);
+        Candidate { stream: self, message, known, now, inflight, earlier: &[], wanted }
     }
 
     pub(super) fn store_copy(&mut self, publication: &Publication, seq: u64) -> Applied {
@@ -81,7 +81,7 @@ impl Stream {
     }
 
     /// Records the position in a source if a message comes from one.
-    pub(super) fn note_position(&mut self, headers: Option<&Headers>) {
+    pub(super) fn record_position(&mut self, headers: Option<&Headers>) {
         if self.config.sources.is_empty() {
             return;
         }
@@ -105,11 +105,11 @@ impl Stream {
     }
 
     /// Returns the first message to request from a source without a position: if the configuration has a
-    /// start time, never one before the stream's last message. If the origin is `anew`, all its messages are
+    /// start time, never one before the stream's last message. If the origin is `is_recreated`, all its messages are
     /// new.
-    pub fn source_start(&self, source: &StreamSource, anew: bool) -> Start {
+    pub fn source_start(&self, source: &StreamSource, is_recreated: bool) -> Start {
         // A stream that has lost messages does not know whether they came from there.
-        let has_lost = self.store.first_seq() > 1 && !anew;
+        let has_lost = self.store.first_seq() > 1 && !is_recreated;
         match (configured(source), self.store.last_at()) {
             (Some(Start::Time(moment)), Some(last)) if moment.at() < last => {
                 Start::Time(last.into())

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::kernel::Span;
 
-use super::group::GroupCall;
+use super::raft_member::GroupCall;
 use super::{Context, Server, Timer};
 
 /// The time for which a server continues normally after it has ended open pull requests (nats-server: 50

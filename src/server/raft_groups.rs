@@ -7,10 +7,10 @@ use crate::jetstream::raft::Output;
 use crate::kernel::ProcId;
 
 use super::disk::{Outgoing, Write};
-use super::group::{GroupCall, GroupEntry, GroupRaft, GroupState, META, Member, Outputs};
 use super::hosted::Effects;
 use super::leadership::GroupEvent;
 use super::meta::{MetaCommand, MetaState};
+use super::raft_member::{GroupCall, GroupEntry, GroupRaft, GroupState, META, Member, Outputs};
 use super::{Context, Note, RaftFrame, RouteOp, Server};
 
 /// The number of entries in a log after which the applied ones are compacted into a snapshot.
@@ -55,11 +55,12 @@ impl Server {
         if let Some(member) = self.member(&frame.group) {
             let mut out = Outputs::new();
             member.raft.handle(cx.now(), from.0, frame.message.clone(), &mut out);
-            self.carry_out(cx, &frame.group, out);
+            self.execute_raft_outputs(cx, &frame.group, out);
         }
         // A server that lost its disk applies the list of streams once it has learned it again.
-        if self.relearns && self.cluster.meta_raft().is_some_and(GroupRaft::is_up_to_date) {
-            self.relearns = false;
+        if self.is_recovering_meta && self.cluster.meta_raft().is_some_and(GroupRaft::is_up_to_date)
+        {
+            self.is_recovering_meta = false;
             self.reconcile_all(cx, &MetaState::default());
         }
     }
@@ -68,7 +69,7 @@ impl Server {
     pub(super) fn with_group(&mut self, cx: &mut Context<'_>, group: &Arc<str>, call: GroupCall) {
         let Some(member) = self.member(group) else { return };
         let out = member.call(cx.now(), call);
-        self.carry_out(cx, group, out);
+        self.execute_raft_outputs(cx, group, out);
     }
 
     /// Proposes an entry, if this server leads the group.
@@ -80,7 +81,7 @@ impl Server {
             let note = cx.note(Note::Proposed { group: Arc::clone(group), term, index });
             cx.because(note);
         }
-        self.carry_out(cx, group, out);
+        self.execute_raft_outputs(cx, group, out);
     }
 
     /// Proposes a change to the list of streams; a server without a cluster applies it at once.
@@ -106,7 +107,7 @@ impl Server {
     }
 
     /// Executes the outputs of a group's Raft, and sets its timer.
-    fn carry_out(&mut self, cx: &mut Context<'_>, group: &Arc<str>, out: Outputs) {
+    fn execute_raft_outputs(&mut self, cx: &mut Context<'_>, group: &Arc<str>, out: Outputs) {
         let name = || Arc::clone(group);
         let slow = self.disk.is_slow();
         let mut outgoing = Outgoing::default();
@@ -227,13 +228,13 @@ impl Server {
     fn install(&mut self, cx: &mut Context<'_>, group: &Arc<str>, state: GroupState) {
         if let GroupState::Meta(state) = state {
             let before = std::mem::replace(&mut self.cluster.assignments, state);
-            if !self.relearns {
+            if !self.is_recovering_meta {
                 self.reconcile_all(cx, &before);
             }
         } else if let Some(owner) = self.streams.owner_of(group) {
             let mut effects = Effects::new();
             self.streams.install(cx, &self.cluster, owner.clone(), state, &mut effects);
-            self.run(cx, effects);
+            self.execute(cx, effects);
             if let (stream, Some(_)) = owner {
                 // Messages acknowledged while the consumer had no replica here are still stored.
                 self.sweep(cx, &stream);

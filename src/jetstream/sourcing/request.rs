@@ -38,7 +38,7 @@ pub enum Start {
 
 /// The result of a response.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Answered {
+pub enum ResponseOutcome {
     /// It was not the expected response.
     Nothing,
     /// The origin has a consumer, which delivers the messages after this sequence of the origin.
@@ -65,7 +65,7 @@ impl Sourcing {
     pub fn ask(&mut self, now: Time, start: Start, rng: &mut Rng) -> Message {
         self.asked_at = Some(now);
         self.error = None;
-        self.kicked = false;
+        self.retries_at_once = false;
         // A consumer that uses acknowledgements may deliver messages that are already here.
         self.seq = if let Start::Seq(seq) = start { seq.saturating_sub(1) } else { 0 };
         let external = self.source.external.as_ref().filter(|external| !external.api.is_empty());
@@ -162,33 +162,40 @@ impl Sourcing {
     }
 
     /// Handles a response.
-    pub fn answered(&mut self, now: Time, answer: &Message, rng: &mut Rng) -> Answered {
+    pub fn handle_response(
+        &mut self,
+        now: Time,
+        answer: &Message,
+        rng: &mut Rng,
+    ) -> ResponseOutcome {
         let deliver = match &self.phase {
             Phase::Asking { reply, deliver, .. } if *reply == answer.subject => Arc::clone(deliver),
-            _ => return Answered::Nothing,
+            _ => return ResponseOutcome::Nothing,
         };
         let refused = match self.kind {
             Kind::Mirror => ApiError::MIRROR_CONSUMER_ACKS,
             Kind::Source => ApiError::SOURCE_CONSUMER_ACKS,
         };
         let made = self.source.consumer.is_some();
-        let fits = |told: Told| if made && !told.acks { Err(refused) } else { Ok(told) };
-        let Told { name, dseq, seq, pending, .. } = match read(&answer.payload).and_then(fits) {
-            Ok(told) => told,
-            Err(error) => {
-                if error.err_code == IDENTITY_DIFFERS {
-                    // That is no failure: the next request follows as soon as possible.
-                    self.anew = true;
-                    self.seq = 0;
-                    self.identity = "".into();
-                } else {
-                    self.fails += 1;
-                    self.error = Some(error.clone());
+        let fits =
+            |status: ConsumerStatus| if made && !status.acks { Err(refused) } else { Ok(status) };
+        let ConsumerStatus { name, dseq, seq, pending, .. } =
+            match read(&answer.payload).and_then(fits) {
+                Ok(status) => status,
+                Err(error) => {
+                    if error.err_code == IDENTITY_DIFFERS {
+                        // That is no failure: the next request follows as soon as possible.
+                        self.is_recreated = true;
+                        self.seq = 0;
+                        self.identity = "".into();
+                    } else {
+                        self.fails += 1;
+                        self.error = Some(error.clone());
+                    }
+                    self.wait(now, rng);
+                    return ResponseOutcome::Refused(error);
                 }
-                self.wait(now, rng);
-                return Answered::Refused(error);
-            }
-        };
+            };
         if let Some(identity) = answer.header(IDENTITY) {
             self.identity = identity.into();
         }
@@ -198,7 +205,7 @@ impl Sourcing {
         let consumer: Arc<str> = name.into();
         let check_at = now + CHECK;
         self.phase = Phase::Following { consumer: Arc::clone(&consumer), deliver, check_at };
-        Answered::Following { consumer, after: seq }
+        ResponseOutcome::Following { consumer, after: seq }
     }
 
     /// Returns the request to delete the consumer, if there is one. A visible consumer is only deleted
@@ -228,7 +235,7 @@ impl Sourcing {
 
     /// Sets the identity of the origin of earlier messages: it is sent with the next request.
     pub fn set_identity(&mut self, identity: &Arc<str>) {
-        if !self.anew && self.identity.is_empty() {
+        if !self.is_recreated && self.identity.is_empty() {
             self.identity = Arc::clone(identity);
         }
     }
@@ -236,7 +243,7 @@ impl Sourcing {
 
 /// The state of the consumer in the response: its name, its last delivery, its pending messages, and whether
 /// flow control responses are its acknowledgements.
-struct Told {
+struct ConsumerStatus {
     name: String,
     dseq: u64,
     seq: u64,
@@ -244,7 +251,7 @@ struct Told {
     acks: bool,
 }
 
-fn read(payload: &Bytes) -> Result<Told, ApiError> {
+fn read(payload: &Bytes) -> Result<ConsumerStatus, ApiError> {
     let value = serde_json::from_slice::<Value>(payload).unwrap_or(Value::Null);
     if let Some(error) = value.get("error") {
         return Err(ApiError::deserialize(error).unwrap_or(ApiError::BAD_REQUEST));
@@ -254,7 +261,7 @@ fn read(payload: &Bytes) -> Result<Told, ApiError> {
     };
     let delivered = value.get("delivered");
     let policy = value.get("config").and_then(|config| config.get("ack_policy"));
-    Ok(Told {
+    Ok(ConsumerStatus {
         name: value.get("name").and_then(Value::as_str).unwrap_or_default().to_owned(),
         dseq: number(delivered, "consumer_seq"),
         seq: number(delivered, "stream_seq"),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::stream::Due;
+use crate::jetstream::stream::Expired;
 use crate::kernel::Time;
 use crate::server::cluster::Cluster;
 use crate::server::timer::arm;
@@ -48,7 +48,7 @@ impl HostedStream {
         self.expiry = None;
         let Self { stream, consumers, leading, .. } = self;
         let now = cx.now();
-        let Due { gone, commands } =
+        let Expired { gone, commands } =
             stream.due(cluster.wall(now), *leading, &may_be_wanted(cluster, now, consumers));
         if !commands.is_empty() {
             // Until all of this is applied, the same would only be proposed again.
@@ -56,7 +56,7 @@ impl HostedStream {
         }
         self.removed(gone, Removal::Age, effects);
         for command in commands {
-            effects.push(Effect::Command(Arc::clone(&self.name), command));
+            effects.push(Effect::ProposeStream(Arc::clone(&self.name), command));
         }
         effects.push(Effect::ArmExpiry(Arc::clone(&self.name)));
     }
@@ -92,7 +92,7 @@ impl HostedStream {
             self.expiring = None;
             self.arm_expiry(cx, cluster);
         }
-        self.sourcings.owed_until(index, effects);
+        self.sourcings.release_flow_replies(index, effects);
         if is_copy && self.may_offer_more() {
             effects.push(Effect::OfferDirect(Arc::clone(&self.name)));
         }

@@ -7,9 +7,11 @@ use crate::jetstream::stream::StreamCommand;
 use super::answer::Answer;
 use super::cluster::Cluster;
 use super::front::Front;
-use super::group::GroupEntry;
-use super::hosted::{ConsumerId, Effect, Effects, Gone, LedStream, LocalConsumer, ServerParts};
+use super::hosted::{
+    ConsumerId, Effect, Effects, LedStream, LocalConsumer, RemovalReason, ServerParts,
+};
 use super::meta::Requester;
+use super::raft_member::GroupEntry;
 use super::{Context, HostedStream, Note, Server};
 
 impl Server {
@@ -23,7 +25,7 @@ impl Server {
         let Some(part) = self.streams.get_mut(name) else { return };
         let mut effects = Effects::new();
         call(part, cx, &self.cluster, &mut effects);
-        self.run(cx, effects);
+        self.execute(cx, effects);
     }
 
     /// Calls a stream that is led here, and executes its effects.
@@ -36,7 +38,7 @@ impl Server {
         let Some(mut part) = self.streams.led(name) else { return };
         let mut effects = Effects::new();
         call(&mut part, cx, &self.cluster, &mut effects);
-        self.run(cx, effects);
+        self.execute(cx, effects);
     }
 
     /// Calls a consumer that has a replica here, and executes its effects.
@@ -49,7 +51,7 @@ impl Server {
         let Some(mut part) = self.streams.consumer(id) else { return };
         let mut effects = Effects::new();
         call(&mut part, cx, &self.cluster, &mut effects);
-        self.run(cx, effects);
+        self.execute(cx, effects);
     }
 
     /// Calls the front end of the API, and executes its effects.
@@ -61,7 +63,7 @@ impl Server {
         let Self { cluster, streams, front, .. } = self;
         let mut effects = Effects::new();
         let result = call(front, &mut ServerParts { cx, cluster, streams, effects: &mut effects });
-        self.run(cx, effects);
+        self.execute(cx, effects);
         result
     }
 
@@ -85,12 +87,12 @@ impl Server {
     }
 
     /// Executes effects in order. The effects of an effect come before the next one.
-    pub(super) fn run(&mut self, cx: &mut Context<'_>, mut effects: Effects) {
+    pub(super) fn execute(&mut self, cx: &mut Context<'_>, mut effects: Effects) {
         // The next one is last, so that the list has room for its effects.
         effects.reverse();
         while let Some(effect) = effects.pop() {
             let left = effects.len();
-            self.perform(cx, effect, &mut effects);
+            self.execute_one(cx, effect, &mut effects);
             if let Some(more) = effects.get_mut(left..) {
                 more.reverse();
             }
@@ -98,7 +100,7 @@ impl Server {
     }
 
     /// Executes an effect, and adds its own effects to `more`.
-    fn perform(&mut self, cx: &mut Context<'_>, effect: Effect, more: &mut Effects) {
+    fn execute_one(&mut self, cx: &mut Context<'_>, effect: Effect, more: &mut Effects) {
         let cluster = &self.cluster;
         match effect {
             Effect::Note(note) => {
@@ -109,15 +111,15 @@ impl Server {
                 cx.note(note);
             }
             Effect::Within(note, effects) => {
-                self.caused_by(cx, Some(note), |server, cx| server.run(cx, effects))
+                self.caused_by(cx, Some(note), |server, cx| server.execute(cx, effects))
             }
             Effect::Under(event, effects) => {
                 let before = cx.because(event);
-                self.run(cx, effects);
+                self.execute(cx, effects);
                 cx.because(before);
             }
             Effect::Publish(message) => self.publish(cx, &message),
-            Effect::Advise(stream, advisory) => {
+            Effect::AdviseStream(stream, advisory) => {
                 cluster.advise_stream(cx, &stream, &advisory, more);
             }
             Effect::AdviseConsumer(consumer, advisory) => {
@@ -129,19 +131,19 @@ impl Server {
             Effect::Audit(answered) => cluster.audit(cx, &answered, more),
             Effect::Interest(changes) => self.change_interest(cx, changes),
             Effect::Respond(requester, answer) => self.respond(cx, &requester, answer),
-            Effect::Propose(command) => self.propose_meta(cx, command),
-            Effect::Forward(command) => self.forward_meta(cx, command),
+            Effect::ProposeMeta(command) => self.propose_meta(cx, command),
+            Effect::ForwardMeta(command) => self.forward_meta(cx, command),
             Effect::Group(group, call) => self.with_group(cx, &group, call),
-            Effect::Command(stream, command) => self.command(cx, &stream, command),
-            Effect::Consumers(stream, event) => {
-                self.with_consumers_led(cx, &stream, |consumer, cx| event.tell(consumer, cx));
+            Effect::ProposeStream(stream, command) => self.propose_stream(cx, &stream, command),
+            Effect::NotifyConsumers(stream, event) => {
+                self.with_consumers_led(cx, &stream, |consumer, cx| event.notify(consumer, cx));
             }
-            Effect::Outputs(consumer, out) => self.carry_out_consumer(cx, &consumer, out),
-            Effect::Transfer(key) => {
+            Effect::Outputs(consumer, out) => self.execute_consumer_outputs(cx, &consumer, out),
+            Effect::ResumeTransfer(key) => {
                 self.with_front(cx, |front, server| front.transfers.resume(server, &key))
             }
             Effect::HostConsumer(hosted) => self.host_consumer(cx, *hosted),
-            Effect::RemoveConsumer(id) => self.remove_consumer(cx, &id, Gone::Deleted),
+            Effect::RemoveConsumer(id) => self.remove_consumer(cx, &id, RemovalReason::Deleted),
             Effect::ChangeStream(name, command, requester) => {
                 if let Some(mut led) = self.streams.led(&name) {
                     more.push(led.change(command, requester));
@@ -165,7 +167,7 @@ impl Server {
     }
 
     /// Applies a command to a stream led here, or proposes it if there are other replicas.
-    pub(super) fn command(
+    pub(super) fn propose_stream(
         &mut self,
         cx: &mut Context<'_>,
         name: &Arc<str>,
@@ -194,10 +196,10 @@ impl Server {
         let Some(stream) = self.streams.get_mut(name) else { return };
         let mut effects = Effects::with_capacity(4);
         stream.apply(command, index, self.cluster.domain(), &mut effects);
-        self.run(cx, effects);
+        self.execute(cx, effects);
         let trace = self.cluster.router.traces.applied(name, index);
         if let Some(trace) = trace.filter(|_| self.streams.led(name).is_some()) {
-            self.tell_trace(cx, &trace);
+            self.publish_trace(cx, &trace);
         }
         let is_copy = matches!(command, StreamCommand::Copy { .. });
         self.with_stream(cx, name, |stream, cx, cluster, effects| {
