@@ -175,7 +175,8 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
         self.core.net.conns.get(&conn).is_some_and(|open| open.open[open.side(self.me)])
     }
 
-    /// Sends a frame while one-shot faults are set: twice, if one of them says so. Another one ends the process.
+    /// Sends a frame while one-shot faults are set: twice, if one of them says so. Another one ends the
+    /// process.
     fn send_with_faults(&mut self, conn: ConnId, frame: P::Frame) -> Option<EventId> {
         if let Some(cause) =
             self.core.take_one_shot([self.me, self.me], OneShotFault::Crash, &frame)

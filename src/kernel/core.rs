@@ -1,5 +1,5 @@
 //! Everything between the processes: the clock, the event queue, the network and the trace; and how a
-//! parcel is sent from one process to another.
+//! packet is sent from one process to another.
 
 use super::net::{Net, Packet};
 use super::queue::Queue;
@@ -14,7 +14,7 @@ const FEW_TIMERS: usize = 32;
 /// An entry of the event queue.
 #[derive(Debug, Clone)]
 pub(super) enum QueueEntry<P: ProcessTypes> {
-    /// A parcel arrives at the end of `conn` that is not `from`.
+    /// A packet arrives at the end of `conn` that is not `from`.
     Packet { conn: ConnId, from: ProcId, packet: Packet<P> },
     /// A timer of a process fires.
     Timer { process: ProcId, id: TimerId, cause: EventId, timer: P::Timer },
@@ -85,8 +85,8 @@ impl<P: ProcessTypes> Core<P> {
         self.trace.push(self.now, place, cause, kind)
     }
 
-    /// Sends a parcel, which `packet` makes from its arrival time and the number of times it is lost
-    /// before. While the link is blocked, the parcel is held back. Returns false if there is no such
+    /// Sends a packet, which `packet` makes from its arrival time and the number of times it is lost
+    /// before. While the link is blocked, the packet is held back. Returns false if there is no such
     /// connection.
     pub(super) fn post(
         &mut self,
@@ -97,7 +97,7 @@ impl<P: ProcessTypes> Core<P> {
     ) -> bool {
         let Some(conn) = self.net.conns.get(&id) else { return false };
         let (side, to) = (conn.side(from), conn.peer(from));
-        // Behind the parcels held already, even if the link is not blocked any more.
+        // Behind the packets held already, even if the link is not blocked any more.
         if self.net.is_blocked(from, to) {
             let packet = packet(self, Time::MAX, 0);
             if let Some(conn) = self.net.conns.get_mut(&id) {
@@ -131,18 +131,18 @@ impl<P: ProcessTypes> Core<P> {
 
     /// Records every frame in flight on a connection as lost.
     pub(super) fn drop_in_flight(&mut self, id: ConnId, cause: EventId, why: DropReason) {
-        let mut parcels: Vec<Packet<P>> = Vec::new();
+        let mut packets: Vec<Packet<P>> = Vec::new();
         let due =
             self.queue.extract(|due| matches!(due, QueueEntry::Packet { conn, .. } if *conn == id));
         for due in due {
             if let QueueEntry::Packet { packet, .. } = due {
-                parcels.push(packet);
+                packets.push(packet);
             }
         }
         if let Some(conn) = self.net.conns.get_mut(&id) {
-            parcels.extend(conn.held.iter_mut().flat_map(std::mem::take));
+            packets.extend(conn.held.iter_mut().flat_map(std::mem::take));
         }
-        for packet in parcels {
+        for packet in packets {
             let Packet::Frame { sent, .. } = packet else { continue };
             let to = match self.trace.get(sent).map(|event| &event.kind) {
                 Some(EventKind::Sent { to, .. }) => *to,
@@ -152,8 +152,8 @@ impl<P: ProcessTypes> Core<P> {
         }
     }
 
-    /// Returns the event that set a one-shot fault of one of these two processes, if the one-shot fault applies to this frame.
-    /// Removes the one-shot fault, since it applies only once.
+    /// Returns the event that set a one-shot fault of one of these two processes, if it applies to this
+    /// frame. Removes the fault, since it applies only once.
     pub(super) fn take_one_shot(
         &mut self,
         ends: [ProcId; 2],
@@ -171,7 +171,7 @@ impl<P: ProcessTypes> Core<P> {
         self.one_shots.retain(|set| set.0 != process);
     }
 
-    /// Sends a parcel without a frame.
+    /// Sends a packet without a frame.
     pub(super) fn deliver_later(&mut self, id: ConnId, from: ProcId, packet: Packet<P>) {
         self.post(id, from, 0, |_, _, _| packet);
     }

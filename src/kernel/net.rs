@@ -90,11 +90,11 @@ pub struct Conn<P: ProcessTypes> {
     /// For each end: true if it has closed the connection or died, and gets no more events of it.
     pub(super) gone: [bool; 2],
     pub(super) dialled: EventId,
-    /// For each end: the arrival time of the last parcel it sent; nothing overtakes it.
+    /// For each end: the arrival time of the last packet it sent; nothing overtakes it.
     last_arrival: [Time; 2],
-    /// For each end: the time when its last parcel has left, on a link with a bandwidth.
+    /// For each end: the time when its last packet has left, on a link with a bandwidth.
     free_at: [Time; 2],
-    /// For each end: the parcels it sent while the link was blocked.
+    /// For each end: the packets it sent while the link was blocked.
     pub(super) held: [VecDeque<Packet<P>>; 2],
 }
 
@@ -175,7 +175,7 @@ impl<P: ProcessTypes> Net<P> {
         id
     }
 
-    /// Returns the arrival time of a parcel of `len` bytes that is sent now, and how many times it is lost
+    /// Returns the arrival time of a packet of `len` bytes that is sent now, and how many times it is lost
     /// before.
     pub(super) fn schedule(
         &mut self,

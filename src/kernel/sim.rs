@@ -235,7 +235,7 @@ impl<P: Process> Sim<P> {
         }
     }
 
-    /// Handles the arrival of a parcel. Returns false if it has no effect.
+    /// Handles the arrival of a packet. Returns false if it has no effect.
     fn arrive(&mut self, id: ConnId, from: ProcId, packet: Packet<P>) -> bool {
         let Some(conn) = self.core.net.conns.get_mut(&id) else { return false };
         let (side, to) = (conn.side(from), conn.peer(from));

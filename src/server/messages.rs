@@ -225,7 +225,8 @@ impl Server {
         self.publish(cx, &message);
     }
 
-    /// Delivers a message to a recipient on this server, now or in a moment. Returns false if it was not delivered.
+    /// Delivers a message to a recipient on this server, now or in a moment. Returns false if it was not
+    /// delivered.
     fn deliver(
         &mut self,
         cx: &mut Context<'_>,

@@ -89,7 +89,8 @@ impl Server {
         }
     }
 
-    /// Creates and starts the replicas of a restored stream and its consumers, if this server is to have them.
+    /// Creates and starts the replicas of a restored stream and its consumers, if this server is to have
+    /// them.
     pub(super) fn restore_replica(
         &mut self,
         cx: &mut Context<'_>,

@@ -115,9 +115,9 @@ impl ProcessTypes for Node {
     type Note = Note;
     type Input = NodeInput;
 
-    /// Returns whether a one-shot fault matches a frame. One-shot faults are for acknowledgements that get lost, in either
-    /// direction, for messages that an application publishes twice, and for those that a leader copies to its
-    /// followers.
+    /// Returns whether a one-shot fault matches a frame. Such faults are for acknowledgements that get lost,
+    /// in either direction, for messages that an application publishes twice, and for those that a leader
+    /// copies to its followers.
     fn is_hit_by(frame: &Frame, one_shot: OneShotFault) -> bool {
         let to_inbox = |subject: &str| subject.starts_with("_INBOX.");
         match (one_shot, frame) {

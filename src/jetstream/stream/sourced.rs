@@ -105,8 +105,8 @@ impl Stream {
     }
 
     /// Returns the first message to request from a source without a position: if the configuration has a
-    /// start time, never one before the stream's last message. If the origin is `is_recreated`, all its messages are
-    /// new.
+    /// start time, never one before the stream's last message. If the origin is `is_recreated`, all its
+    /// messages are new.
     pub fn source_start(&self, source: &StreamSource, is_recreated: bool) -> Start {
         // A stream that has lost messages does not know whether they came from there.
         let has_lost = self.store.first_seq() > 1 && !is_recreated;

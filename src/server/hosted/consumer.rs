@@ -244,12 +244,12 @@ impl LocalConsumer<'_> {
         &mut self,
         cx: &mut Context<'_>,
         cluster: &Cluster,
-        act: impl FnOnce(&mut Consumer, &mut ConsumerContext<'_>) -> R,
+        call: impl FnOnce(&mut Consumer, &mut ConsumerContext<'_>) -> R,
     ) -> (R, Vec<Output>) {
         let interest = |subject: &str| cluster.interest().has_interest(subject);
         let mut out = Vec::new();
         let mut with = consumer_context(cx, self.stream, &interest, &mut out);
-        let result = act(&mut self.hosted.consumer, &mut with);
+        let result = call(&mut self.hosted.consumer, &mut with);
         (result, out)
     }
 

@@ -75,8 +75,8 @@ impl Streams {
         consumers.filter(|hosted| hosted.delivers_to(subject)).map(HostedConsumer::id).collect()
     }
 
-    /// Passes a changed interest in a subject to the mirrors and sources. `grows`: whether it has grown behind
-    /// a leaf connection.
+    /// Passes a changed interest in a subject to the mirrors and sources. `grows`: whether it has grown
+    /// behind a leaf connection.
     pub(crate) fn interest_changed(
         &mut self,
         cx: &mut Context<'_>,
