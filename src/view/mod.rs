@@ -28,4 +28,4 @@ pub use base::traffic_class::{Class, Symbol};
 pub use model::lesson::LessonView;
 pub use model::{LayoutHints, Pace, ViewModel};
 pub use player::command::{LessonCommand, PlayerCommand};
-pub use player::{LONGEST_WAIT_MS, Pacing, Player, SavedLesson, Wait, is_talk, pacing};
+pub use player::{LONGEST_WAIT_MS, Pacing, Player, Prepared, SavedLesson, Wait, is_talk, pacing};

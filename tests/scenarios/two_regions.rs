@@ -79,7 +79,7 @@ fn everything_that_happens_between_two_clusters_is_told() {
 fn two_clusters_stand_apart_and_are_joined_by_the_links_in_use() {
     for (width, height) in [(1440.0, 700.0), (820.0, 420.0), (390.0, 500.0)] {
         let mut player = Player::new(World::new(scenes::two_regions()).unwrap());
-        player.command(PlayerCommand::SetHints(LayoutHints { width, height, ..player.view.hints }));
+        player.dispatch(PlayerCommand::SetHints(LayoutHints { width, height, ..player.hints() }));
         let model = player.view_model();
         let stage = &model.stage;
         let leafs: Vec<_> = stage.links.iter().filter(|l| l.kind == LinkKind::Leaf).collect();

@@ -177,7 +177,7 @@ fn what_is_put_in_another_region_is_stored_in_us_east_and_mirrored_back() {
 fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
     let mut player = Player::new(begin().world);
     for (width, height) in [(796.0, 452.0), (820.0, 414.0), (390.0, 471.0)] {
-        player.command(PlayerCommand::SetHints(LayoutHints { width, height, ..player.view.hints }));
+        player.dispatch(PlayerCommand::SetHints(LayoutHints { width, height, ..player.hints() }));
         let stage = player.view_model().stage;
         assert!(stage.clusters.iter().all(|c| c.fold.as_ref().is_some_and(|fold| fold.folded)));
         assert_eq!(stage.tapes.len(), 20, "a line for every stream");
@@ -188,21 +188,21 @@ fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
         assert_eq!(stage.links.len(), 3, "nothing of what is inside");
     }
     let mut crossed = 0;
-    player.command(PlayerCommand::Play);
+    player.dispatch(PlayerCommand::Play);
     for _ in 0..600 {
         player.tick(16.0);
         crossed += player.view_model().motion.packets.len();
     }
     assert!(crossed > 20, "packets are seen on their way between summaries: {crossed}");
-    player.command(PlayerCommand::Pause);
-    player.command(PlayerCommand::Fold(1));
+    player.dispatch(PlayerCommand::Pause);
+    player.dispatch(PlayerCommand::Fold(1));
     let stage = player.view_model().stage;
     let folded: Vec<bool> =
         stage.clusters.iter().map(|c| c.fold.as_ref().unwrap().folded).collect();
     assert_eq!(folded, [true, false, true, true]);
     let leafs = stage.links.iter().filter(|l| l.kind == LinkKind::Leaf).count();
     assert_eq!(leafs, 5, "the unfolded region has a line for each of its servers");
-    player.command(PlayerCommand::Fold(1));
+    player.dispatch(PlayerCommand::Fold(1));
     assert!(player.view_model().stage.clusters[1].fold.as_ref().unwrap().folded);
 }
 
@@ -213,11 +213,11 @@ fn a_summary_tells_what_is_wrong() {
     let mut player = Player::new(clusters.world);
     let said = |player: &mut Player, n: usize| player.view_model().stage.clusters[n].a11y.clone();
     assert!(said(&mut player, 2).contains("3/3 up, 6 streams, 6 apps"), "{}", said(&mut player, 2));
-    player.command(PlayerCommand::Act(CRASH.at("ap-south")));
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("ap-south")));
     assert!(said(&mut player, 2).contains("0/3 up"), "{}", said(&mut player, 2));
     let pace = windtunnel::view::Pace::Clock { factor: 10.0 };
-    player.command(PlayerCommand::SetPace(pace));
-    player.command(PlayerCommand::Play);
+    player.dispatch(PlayerCommand::SetPace(pace));
+    player.dispatch(PlayerCommand::Play);
     for _ in 0..30 {
         player.tick(90.0);
     }

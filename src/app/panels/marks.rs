@@ -31,7 +31,7 @@ pub(crate) fn Marks() -> impl IntoView {
                             style:left=left
                             on:pointerenter=move |_| {
                                 at.set(place.clone());
-                                tooltip.set(player.story_of(mark.position));
+                                tooltip.set(player.caption_at(mark.position));
                             }
                             on:click=move |_| player.dispatch(PlayerCommand::SeekPosition(mark.position))
                         ></button>

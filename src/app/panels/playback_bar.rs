@@ -103,7 +103,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                     {move || {
                         playback
                             .with(|t| {
-                                t.buckets
+                                t.bars
                                     .iter()
                                     .map(|bucket| {
                                         let most = bucket.counts.first();

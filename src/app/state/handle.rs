@@ -7,22 +7,21 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
+use crate::client::OpId;
 use crate::client::object::File;
-use crate::client::{Client, OpId};
-
 use crate::console::{Entry, Form, Output};
 use crate::kernel::ProcId;
 use crate::lesson::Lesson;
 use crate::lesson::link::{Link, SceneRef};
 use crate::view::actions::run_until;
-use crate::view::actions::table::{self, MenuAction};
-use crate::view::query::calls::{Calls, calls};
+use crate::view::actions::table::MenuAction;
+use crate::view::query::calls::Calls;
 use crate::view::query::files::{self, FilePanel};
-use crate::view::{Entity, Player, PlayerCommand, SavedLesson, ViewModel};
+use crate::view::{Entity, Player, PlayerCommand, Prepared, SavedLesson, ViewModel};
 use crate::world::scenes::{self, Scene};
 use crate::world::{Input, Topology, TopologyError, World};
 
-use super::initial_world::{InitialWorld, show_differences};
+use super::initial_world::InitialWorld;
 use super::progress::LessonProgress;
 use super::session::SavedSession;
 use crate::app::browser::url_options::{UrlOptions, is_revisit, was_presenting};
@@ -76,7 +75,7 @@ impl PlayerHandle {
     ) -> Result<Self, TopologyError> {
         let InitialWorld { mut player, scene } = InitialWorld::new(options, saved)?;
         let reduced_motion = options.reduce_motion;
-        player.command(PlayerCommand::SetReducedMotion(reduced_motion));
+        player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
         let model = RwSignal::new(Arc::new(player.view_model()));
         let (last_ms, looping, preparing) = (None, false, false);
         let engine = Engine { scene, player, last_ms, looping, preparing };
@@ -147,26 +146,21 @@ impl PlayerHandle {
     ) -> Result<(), TopologyError> {
         let Some(place) = &link.lesson else { return Ok(()) };
         if scene != link.scene {
-            self.engine.update_value(|engine| {
-                engine.player.tell(
-                    "The lesson has changed since this link was made. You see what was shared, \
-                     without the lesson."
-                        .to_owned(),
-                );
-            });
-            self.refresh();
+            let notice = "The lesson has changed since this link was made. You see what was shared, \
+                          without the lesson.";
+            self.dispatch(PlayerCommand::ShowNotice(notice.to_owned()));
             return Ok(());
         }
         let mut player = Player::resume(lesson, place, &link.inputs(), link.position)?;
-        show_differences(link, &mut player);
+        player.report_differences(link);
         self.replace_player(scene, player);
         Ok(())
     }
 
     fn replace_player(self, scene: SceneRef, mut player: Player) {
-        player.command(PlayerCommand::SetReducedMotion(self.reduced_motion.get_untracked()));
+        player.dispatch(PlayerCommand::SetReducedMotion(self.reduced_motion.get_untracked()));
         self.engine.update_value(|engine| {
-            player.command(PlayerCommand::SetHints(engine.player.view.hints));
+            player.dispatch(PlayerCommand::SetHints(engine.player.hints()));
             engine.scene = scene;
             engine.player = player;
         });
@@ -176,25 +170,12 @@ impl PlayerHandle {
     /// Returns the session as a link with everything that follows this moment, and the position of this
     /// moment. None in a lesson, which is saved by itself.
     pub(crate) fn session(self) -> Option<(Link, u64)> {
-        self.engine.with_value(|engine| {
-            let (player, timeline) = (&engine.player, &engine.player.playback.timeline);
-            if player.playback.lesson.play().is_some() || player.is_restoring() {
-                return None;
-            }
-            Some(match player.playback.left_script() {
-                // After a reload, a talk goes on.
-                Some((inputs, left)) => {
-                    let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
-                    (Link::up_to(engine.scene.clone(), inputs, end), left)
-                }
-                None => (engine.link(timeline.history.head()), timeline.world().position()),
-            })
-        })
+        self.engine.with_value(|engine| engine.player.save(engine.scene.clone()))
     }
 
     /// Begins the scene again; nothing of the session is left.
     pub(crate) fn restart(self) {
-        let link = self.engine.with_value(|engine| engine.link(engine.player.world()));
+        let link = self.engine.with_value(|engine| engine.player.link(engine.scene.clone()));
         if let Ok(world) = link.world() {
             self.replace_player(link.scene, Player::new(world));
         }
@@ -202,42 +183,31 @@ impl PlayerHandle {
 
     /// Returns the conditions to run to that make sense for the selected thing.
     pub(crate) fn run_until_suggestions(self) -> Vec<run_until::Suggestion> {
-        self.engine.with_value(|engine| {
-            run_until::suggestions(engine.player.world(), engine.player.view.selection.as_ref())
-        })
+        self.engine.with_value(|engine| engine.player.suggested_conditions())
     }
 
     /// Returns the sentence for the event at a position of this branch.
-    pub(crate) fn story_of(self, position: u64) -> Option<String> {
-        self.engine.with_value(|engine| engine.player.story_of(position))
+    pub(crate) fn caption_at(self, position: u64) -> Option<String> {
+        self.engine.with_value(|engine| engine.player.caption_at(position))
     }
 
     /// Returns the text of a link to the current moment.
     pub(crate) fn share_link(self) -> String {
-        self.engine.with_value(|engine| {
-            let playback = &engine.player.playback;
-            let timeline = &playback.timeline;
-            let link = engine.link(timeline.world());
-            link.in_lesson(playback.lesson.place(timeline)).encode()
-        })
+        self.engine.with_value(|engine| engine.player.link(engine.scene.clone())).encode()
     }
 
     /// Returns the text of a link to the beginning of this branch, with everything that follows; none in a
     /// lesson, which has an address of its own.
     pub(crate) fn talk_link(self) -> Option<String> {
-        self.engine.with_value(|engine| {
-            let (timeline, lesson) =
-                (&engine.player.playback.timeline, &engine.player.playback.lesson);
-            let start = timeline.history.start_position();
-            let link = || engine.link(timeline.history.head()).from_start(start).encode();
-            lesson.play().is_none().then(link)
-        })
+        self.engine
+            .with_value(|engine| engine.player.talk_link(engine.scene.clone()))
+            .map(|link| link.encode())
     }
 
     /// Gives the player a command.
     pub(crate) fn dispatch(self, command: PlayerCommand) {
         self.engine.update_value(|engine| {
-            engine.player.command(command);
+            engine.player.dispatch(command);
         });
         self.refresh();
     }
@@ -250,7 +220,7 @@ impl PlayerHandle {
 
     /// Gives the world an input.
     pub(crate) fn apply_input(self, input: Input) {
-        self.dispatch(PlayerCommand::Act(input));
+        self.dispatch(PlayerCommand::ApplyInput(input));
     }
 
     /// Returns the selected thing, without subscribing to changes.
@@ -270,59 +240,46 @@ impl PlayerHandle {
 
     /// Selects the newest stream of this name.
     pub(crate) fn select_stream(self, name: &str) {
-        let found = self.engine.with_value(|engine| {
-            let streams = engine.player.world().streams();
-            let own = streams.iter().filter(|stream| **stream.name == *name);
-            let newest =
-                own.max_by_key(|stream| stream.best().map(|copy| copy.stream.created()))?;
-            Some(Entity::Stream { cluster: newest.cluster, name: Arc::clone(newest.name) })
-        });
-        self.select(found);
+        self.select(self.engine.with_value(|engine| engine.player.newest_stream(name)));
     }
 
     /// Returns the calls to show as code.
     pub(crate) fn calls(self) -> Calls {
-        self.engine.with_value(|engine| {
-            calls(engine.player.world(), engine.player.view.selection.as_ref())
-        })
+        self.engine.with_value(|engine| engine.player.calls())
     }
 
     /// Returns the file panel of the selected thing.
     pub(crate) fn files(self) -> Option<FilePanel> {
-        self.engine.with_value(|engine| {
-            files::panel(engine.player.world(), engine.player.view.selection.as_ref())
-        })
+        self.engine.with_value(|engine| engine.player.file_panel(None))
     }
 
     /// Returns the file panel of a store that need not be selected.
     pub(crate) fn files_of(self, store: &Entity) -> Option<FilePanel> {
-        self.engine.with_value(|engine| files::panel(engine.player.world(), Some(store)))
+        self.engine.with_value(|engine| engine.player.file_panel(Some(store)))
     }
 
     /// Makes a file available to console commands.
     pub(crate) fn add_file(self, file: Arc<File>) {
-        self.engine.update_value(|engine| engine.player.playback.timeline.offer(&file));
+        self.dispatch(PlayerCommand::AddFile(file));
     }
 
     /// Makes a client do something, and returns the number of that operation.
     pub(crate) fn start_operation(self, client: ProcId, input: Input) -> Option<OpId> {
-        let next = self
-            .engine
-            .with_value(|engine| engine.player.world().client(client).map(Client::next_op));
+        let next = self.engine.with_value(|engine| engine.player.next_op(client));
         self.apply_input(input);
         next
     }
 
     /// Returns the result of a client's download, once it has ended.
     pub(crate) fn download_result(self, client: ProcId, op: OpId) -> Option<files::Download> {
-        self.engine.with_value(|engine| files::download(engine.player.world(), client, op))
+        self.engine.with_value(|engine| engine.player.download(client, op))
     }
 
     /// Returns the object that was downloaded by the console line typed at this position: its name and its
     /// chunks.
     pub(crate) fn download_of_line(self, position: u64) -> Option<(String, Vec<Bytes>)> {
         self.engine.with_value(|engine| {
-            let got = engine.player.playback.timeline.got_by(position)?;
+            let got = engine.player.console_download(position)?;
             Some((got.info.name.clone(), got.chunks.clone()))
         })
     }
@@ -345,32 +302,17 @@ impl PlayerHandle {
 
     /// Returns the actions that a thing offers, with their labels.
     pub(crate) fn menu_actions(self, entity: &Entity) -> Vec<(String, MenuAction)> {
-        self.engine.with_value(|engine| {
-            let player = &engine.player;
-            table::menu_actions(player.world(), entity, player.playback.timeline.console_client())
-        })
+        self.engine.with_value(|engine| engine.player.menu_actions(entity))
     }
 
     /// Returns the form of an action.
-    pub(crate) fn form(self, offer: MenuAction, entity: &Entity) -> Option<Form> {
-        self.engine.with_value(|engine| {
-            let player = &engine.player;
-            table::form(
-                player.world(),
-                offer,
-                entity,
-                None,
-                player.playback.timeline.console_client(),
-            )
-        })
+    pub(crate) fn form(self, action: MenuAction, entity: &Entity) -> Option<Form> {
+        self.engine.with_value(|engine| engine.player.form(action, entity))
     }
 
     /// Returns the form that copies a stream to another place.
     pub(crate) fn copy_form(self, from: &Entity, to: &Entity) -> Option<Form> {
-        self.engine.with_value(|engine| {
-            let player = &engine.player;
-            table::copy(player.world(), from, to, player.playback.timeline.console_client())
-        })
+        self.engine.with_value(|engine| engine.player.copy_form(from, to))
     }
 
     /// Returns the output of every console line with this text at this moment, oldest first.
@@ -381,15 +323,14 @@ impl PlayerHandle {
 
     /// Interrupts the console's latest line.
     pub(crate) fn interrupt(self) {
-        self.engine.update_value(|engine| engine.player.interrupt());
-        self.refresh();
+        self.dispatch(PlayerCommand::Interrupt);
     }
 
     /// Returns the completions of a console line: the start of the word, the options, and their common
     /// beginning.
     pub(crate) fn complete(self, line: &str) -> (usize, Vec<String>, String) {
         self.engine.with_value(|engine| {
-            let completion = engine.player.playback.timeline.complete(line);
+            let completion = engine.player.complete(line);
             let common = completion.common().to_owned();
             (completion.start, completion.options, common)
         })
@@ -397,28 +338,24 @@ impl PlayerHandle {
 
     /// Returns the client whose connection the console uses by default.
     pub(crate) fn console_client(self) -> String {
-        self.engine.with_value(|engine| engine.player.playback.timeline.console_client().to_owned())
+        self.engine.with_value(|engine| engine.player.console_client().to_owned())
     }
 
     /// Returns whether this is the client at whose console lines are typed.
     pub(crate) fn is_console_client(self, entity: &Entity) -> bool {
-        let Entity::App(process) = entity else { return false };
-        self.engine.with_value(|engine| {
-            engine.player.world().name(*process) == engine.player.playback.timeline.console_client()
-        })
+        self.engine.with_value(|engine| engine.player.is_console_client(entity))
     }
 
     /// Returns the console line before or after the one shown.
     pub(crate) fn recall(self, current: &str, older: bool) -> Option<String> {
         let mut line = None;
-        self.engine
-            .update_value(|engine| line = engine.player.playback.timeline.recall(current, older));
+        self.engine.update_value(|engine| line = engine.player.recall(current, older));
         line
     }
 
     /// Returns the console's lines with their output at this moment.
     pub(crate) fn console_lines(self) -> Vec<(Entry, Output)> {
-        self.engine.with_value(|engine| engine.player.printed())
+        self.engine.with_value(|engine| engine.player.console_output())
     }
 
     /// Publishes the player's state, and starts the animation loop if there is something to play.
@@ -444,10 +381,8 @@ impl PlayerHandle {
         let (mut more, mut changed) = (false, false);
         self.engine.try_update_value(|engine| {
             if again || !engine.preparing {
-                let before = engine.player.playback.lesson.version();
-                more = engine.player.playback.prepare(PREPARE_STEPS);
+                Prepared { more, changed } = engine.player.prepare(PREPARE_STEPS);
                 engine.preparing = more;
-                changed = engine.player.playback.lesson.version() != before;
             }
         });
         // The lesson has moved to its own cluster.
@@ -482,11 +417,6 @@ impl PlayerHandle {
 }
 
 impl Engine {
-    /// Returns the link of this branch to the moment of a world.
-    fn link(&self, world: &World) -> Link {
-        Link::new(self.scene.clone(), self.player.playback.timeline.inputs(), world)
-    }
-
     /// Shows another world. Like another scene, it is a new page.
     fn leave_for(&mut self, topology: Topology) {
         match World::new(topology.clone()) {
@@ -494,7 +424,7 @@ impl Engine {
                 let link = Link::new(SceneRef::Own(Box::new(topology)), &[], &world).encode();
                 let _ = window().location().set_href(&format!("?s={link}"));
             }
-            Err(why) => self.player.tell(why.to_string()),
+            Err(why) => self.player.dispatch(PlayerCommand::ShowNotice(why.to_string())),
         }
     }
 }

@@ -1,8 +1,7 @@
 //! The first world of the page: the scene or the shared session in its address.
 
 use crate::lesson::link::{Link, LinkError, SceneRef};
-use crate::view::query::files;
-use crate::view::{Player, is_talk};
+use crate::view::{Player, PlayerCommand, is_talk};
 use crate::world::{TopologyError, World, scenes};
 
 use super::session::SavedSession;
@@ -27,7 +26,9 @@ impl InitialWorld {
         }
         let mut initial = Self::addressed(options)?;
         if saved.is_some() {
-            initial.player.tell("Your last session cannot be restored.".to_owned());
+            initial.player.dispatch(PlayerCommand::ShowNotice(
+                "Your last session cannot be restored.".to_owned(),
+            ));
         }
         Ok(initial)
     }
@@ -61,15 +62,13 @@ impl InitialWorld {
         // After a reload, a talk is still one.
         let shared = options.state.as_deref().and_then(|text| Link::decode(text).ok());
         let talk = shared.is_some_and(|link| is_talk(&link.inputs(), link.position));
-        let mut player = Player::restore(&link, saved.position, talk).ok()?;
-        player.view.selection = saved.selection();
-        show_missing_files(&link, &mut player);
-        Some(Self { player, scene: link.scene })
+        let player = Player::restore(&link, saved.position, talk).ok()?;
+        Some(Self { player: player.with_selection(saved.selection()), scene: link.scene })
     }
 
     fn default_with(notice: String) -> Result<Self, TopologyError> {
         let mut initial = Self::named(scenes::ALL[0].name)?;
-        initial.player.tell(notice);
+        initial.player.dispatch(PlayerCommand::ShowNotice(notice));
         Ok(initial)
     }
 }
@@ -78,20 +77,6 @@ impl InitialWorld {
 fn shared(text: &str) -> Result<InitialWorld, LinkError> {
     let link = Link::decode(text)?;
     let mut player = Player::replay(link.world()?, &link.inputs(), Some(link.position));
-    show_differences(&link, &mut player);
+    player.report_differences(&link);
     Ok(InitialWorld { player, scene: link.scene })
-}
-
-/// Shows a notice if a shared session differs from the original.
-pub(crate) fn show_differences(link: &Link, player: &mut Player) {
-    show_missing_files(link, player);
-    player.compare(link);
-}
-
-/// Shows a notice that names the user's own files in a session, which a link does not contain.
-fn show_missing_files(link: &Link, player: &mut Player) {
-    let inputs = link.inputs();
-    if let Some(notice) = files::missing(inputs.iter().map(|logged| &logged.input)) {
-        player.tell(notice);
-    }
 }

@@ -278,7 +278,7 @@ mod tests {
         let mut player = Player::new(World::new(scenes::whole_picture()).unwrap());
         let process = "us-east/n1".to_owned();
         let give = |player: &mut Player, input| {
-            player.command(PlayerCommand::Act(input));
+            player.dispatch(PlayerCommand::ApplyInput(input));
             let model = player.view_model();
             let server = player.world().process("us-east/n1").unwrap();
             let hex = model.stage.servers.iter().find(|hex| hex.process == server).unwrap();

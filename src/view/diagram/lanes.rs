@@ -10,7 +10,7 @@ use crate::view::base::entity::Entity;
 use crate::view::base::format::count;
 use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
-use crate::view::events::step_index::Track;
+use crate::view::events::step_index::StepIndex;
 use crate::view::layout::labels::fit;
 use crate::view::model::{Anchor, FoldHead, Label, Lane, LaneKind, Point, TextStyle};
 
@@ -164,7 +164,7 @@ impl Lanes {
 
     /// Highlights the lanes of the processes for which `hot` returns true, and marks the times in which a
     /// process was down.
-    pub(crate) fn mark(&mut self, hot: impl Fn(ProcId) -> bool, track: &Track, axis: &Axis) {
+    pub(crate) fn mark(&mut self, hot: impl Fn(ProcId) -> bool, track: &StepIndex, axis: &Axis) {
         let mut downs = downs(track, axis);
         for (process, n) in self.index.iter() {
             let Some(lane) = self.lanes.get_mut(*n) else { continue };
@@ -195,7 +195,7 @@ fn order(names: Names<'_>) -> Vec<LaneOrder> {
 }
 
 /// Returns the times within the window in which processes were down.
-fn downs(track: &Track, axis: &Axis) -> BTreeMap<ProcId, Vec<(f64, f64)>> {
+fn downs(track: &StepIndex, axis: &Axis) -> BTreeMap<ProcId, Vec<(f64, f64)>> {
     let mut downs: BTreeMap<ProcId, Vec<(f64, f64)>> = BTreeMap::new();
     let (from, to) = axis.window();
     let mut since: BTreeMap<ProcId, Time> = BTreeMap::new();
@@ -228,12 +228,12 @@ mod tests {
     /// Returns a player after an order has crossed the ocean.
     fn player(height: f64) -> Player {
         let mut player = Player::new(World::new(two_regions()).unwrap());
-        player.command(PlayerCommand::SetReducedMotion(true));
+        player.dispatch(PlayerCommand::SetReducedMotion(true));
         let hints = LayoutHints { diagram_height: height, ..LayoutHints::default() };
-        player.command(PlayerCommand::SetHints(hints));
+        player.dispatch(PlayerCommand::SetHints(hints));
         let web = player.world().process("web").unwrap();
-        player.command(PlayerCommand::Press(web));
-        player.command(PlayerCommand::RunToIdle);
+        player.dispatch(PlayerCommand::Press(web));
+        player.dispatch(PlayerCommand::RunToIdle);
         while player.is_active() {
             player.tick(50.0);
         }
@@ -256,7 +256,7 @@ mod tests {
         assert_eq!(tight.folds[0].a11y, "5 lanes of us-east");
         let mut one = Player::new(World::new(one_order()).unwrap());
         let hints = LayoutHints { diagram_height: 70.0, ..LayoutHints::default() };
-        one.command(PlayerCommand::SetHints(hints));
+        one.dispatch(PlayerCommand::SetHints(hints));
         let one = diagram(&mut one);
         assert!(one.folds.is_empty() && one.lanes.len() > 4, "a single cluster is never folded");
     }
@@ -266,11 +266,11 @@ mod tests {
         let mut player = player(224.0);
         let open = diagram(&mut player);
         assert!(open.arrows.iter().all(|arrow| !arrow.is_tick()));
-        player.command(PlayerCommand::FoldLanes(0, true));
+        player.dispatch(PlayerCommand::FoldLanes(0, true));
         let half = diagram(&mut player);
         assert_eq!(half.lanes.len(), 6, "the other cluster stays as it is");
         assert_eq!(half.folds.iter().map(|head| head.folded).collect::<Vec<_>>(), [true, false]);
-        player.command(PlayerCommand::FoldLanes(1, true));
+        player.dispatch(PlayerCommand::FoldLanes(1, true));
         let both = diagram(&mut player);
         assert_eq!(both.lanes.len(), 2);
         let (ticks, arrows): (Vec<_>, Vec<_>) =
@@ -281,8 +281,8 @@ mod tests {
         let crossings =
             crossings.filter(|arrow| cluster(arrow.from_lane) != cluster(arrow.to_lane));
         assert_eq!(arrows.len(), crossings.count());
-        player.command(PlayerCommand::FoldLanes(0, false));
-        player.command(PlayerCommand::FoldLanes(1, false));
+        player.dispatch(PlayerCommand::FoldLanes(0, false));
+        player.dispatch(PlayerCommand::FoldLanes(1, false));
         assert_eq!(diagram(&mut player).arrows.len(), open.arrows.len());
     }
 

@@ -19,7 +19,7 @@ use super::base::traffic_class::Class;
 use super::caption::a11y;
 use super::events::filter::Sight;
 use super::events::related::Related;
-use super::events::step_index::{Item, Track};
+use super::events::step_index::{Item, StepIndex};
 use super::layout::labels::LabelPlacer;
 use super::model::LayoutHints;
 use super::model::{
@@ -45,7 +45,7 @@ pub struct Scene<'a> {
     /// The world at the end of the branch.
     pub head: &'a World,
     /// The visible events of the branch.
-    pub track: &'a Track,
+    pub track: &'a StepIndex,
     /// The size of the drawing area.
     pub hints: LayoutHints,
     /// The clusters that the user folded or unfolded.

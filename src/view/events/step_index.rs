@@ -59,7 +59,7 @@ pub struct Life {
 
 /// The track of a branch.
 #[derive(Debug, Clone)]
-pub struct Track {
+pub struct StepIndex {
     start: u64,
     /// The number of events at each position from `start` on.
     events: Vec<u64>,
@@ -70,7 +70,7 @@ pub struct Track {
     milestones: Vec<u64>,
 }
 
-impl Track {
+impl StepIndex {
     /// Creates the track of a branch that begins here.
     pub fn new(world: &World) -> Self {
         Self {

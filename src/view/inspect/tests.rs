@@ -10,10 +10,10 @@ use crate::world::scenes::one_order;
 
 fn player() -> Player {
     let mut player = Player::new(World::new(one_order()).unwrap());
-    player.command(PlayerCommand::SetReducedMotion(true));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
     let checkout = player.world().process("checkout").unwrap();
-    player.command(PlayerCommand::Press(checkout));
-    player.command(PlayerCommand::StepOver);
+    player.dispatch(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::StepOver);
     player
 }
 
@@ -53,8 +53,8 @@ fn every_kind_of_thing_can_be_inspected() {
     let subject = "$JS.API.STREAM.CREATE.COPY".to_owned();
     let body = r#"{"name":"COPY","mirror":{"name":"ORDERS"}}"#.to_owned();
     let call = Call::Api { subject, body };
-    player.command(PlayerCommand::Act(Input::Call { client: "cli".to_owned(), call }));
-    player.command(PlayerCommand::RunToIdle);
+    player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
+    player.dispatch(PlayerCommand::RunToIdle);
     while player.is_active() {
         player.tick(50.0);
     }
@@ -105,7 +105,7 @@ fn what_is_not_there_has_no_inspection() {
 fn a_stream_tells_what_it_was_one_hop_before() {
     let mut player = player();
     let name: std::sync::Arc<str> = "ORDERS".into();
-    player.command(PlayerCommand::Select(Some(Entity::Stream { cluster: 0, name })));
+    player.dispatch(PlayerCommand::Select(Some(Entity::Stream { cluster: 0, name })));
     let messages = |player: &mut Player| {
         let inspection = player.view_model().inspection.unwrap();
         inspection.stats.iter().find(|stat| stat.name.starts_with("message")).cloned().unwrap()
@@ -113,10 +113,10 @@ fn a_stream_tells_what_it_was_one_hop_before() {
     let first = messages(&mut player);
     assert_eq!((first.value.as_str(), first.name), ("1", "message"));
     let checkout = player.world().process("checkout").unwrap();
-    player.command(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Press(checkout));
     let mut changes = 0;
     for _ in 0..30 {
-        player.command(PlayerCommand::HopForward);
+        player.dispatch(PlayerCommand::HopForward);
         let stat = messages(&mut player);
         if let Some(was) = stat.was {
             assert_eq!((was.as_str(), stat.value.as_str()), ("1", "2"));
@@ -129,10 +129,10 @@ fn a_stream_tells_what_it_was_one_hop_before() {
 /// Returns a world with a consumer whose worker took two of three messages and acknowledged one.
 fn with_consumer() -> Player {
     let mut player = player();
-    player.command(PlayerCommand::Select(None));
+    player.dispatch(PlayerCommand::Select(None));
     let mut give = |client: &str, call: Call| {
-        player.command(PlayerCommand::Act(Input::Call { client: client.to_owned(), call }));
-        player.command(PlayerCommand::RunToIdle);
+        player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: client.to_owned(), call }));
+        player.dispatch(PlayerCommand::RunToIdle);
         while player.is_active() {
             player.tick(50.0);
         }
@@ -161,7 +161,7 @@ fn with_consumer() -> Player {
 fn a_consumer_is_seen_on_its_tape_and_in_its_inspection() {
     let mut player = with_consumer();
     let entity = Entity::Consumer { cluster: 0, stream: "ORDERS".into(), name: "work".into() };
-    player.command(PlayerCommand::Select(Some(entity)));
+    player.dispatch(PlayerCommand::Select(Some(entity)));
     let model = player.view_model();
     let tape = &model.stage.tapes[0];
     let mark = &tape.consumers[0];
@@ -185,12 +185,12 @@ fn a_consumer_is_seen_on_its_tape_and_in_its_inspection() {
 #[test]
 fn an_ack_wait_that_runs_is_something_to_come() {
     let mut player = with_consumer();
-    let before = player.playback.timeline.hops().len();
-    player.command(PlayerCommand::HopForward);
+    let before = player.view_model().playback.hops;
+    player.dispatch(PlayerCommand::HopForward);
     while player.is_active() {
         player.tick(50.0);
     }
-    assert!(player.playback.timeline.hops().len() > before, "the ack wait ends by itself");
+    assert!(player.view_model().playback.hops > before, "the ack wait ends by itself");
     let ring = player.view_model().motion.rings[0].clone();
     assert!(ring.queued || ring.deliveries > 1, "{ring:?}");
 }
@@ -222,10 +222,10 @@ fn the_raft_log_is_listed_entry_by_entry_as_far_as_each_member_is() {
 
     // While the followers write the next entry, only the leader's log has it.
     let checkout = world.process("checkout").unwrap();
-    player.command(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Press(checkout));
     let mut seen = Vec::new();
     for _ in 0..20 {
-        player.command(PlayerCommand::HopForward);
+        player.dispatch(PlayerCommand::HopForward);
         let (_, rows, _) = log(player.world(), FEW_ROWS);
         if rows[0].index == 3 && seen.last() != Some(&rows[0].marks) {
             seen.push(rows[0].marks.clone());
@@ -256,8 +256,8 @@ fn the_largest_sequences_are_drawn_and_inspected() {
         api("end", "4"),
     ];
     for input in all {
-        player.command(PlayerCommand::Act(input));
-        player.command(PlayerCommand::RunToIdle);
+        player.dispatch(PlayerCommand::ApplyInput(input));
+        player.dispatch(PlayerCommand::RunToIdle);
         while player.is_active() {
             player.tick(50.0);
         }

@@ -331,7 +331,7 @@ pub struct Action {
     pub fault: bool,
     /// Its kind.
     pub kind: ActionKind,
-    /// The input to give to the player with [`crate::view::PlayerCommand::Act`].
+    /// The input to give to the player with [`crate::view::PlayerCommand::ApplyInput`].
     pub input: Input,
 }
 

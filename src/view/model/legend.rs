@@ -213,7 +213,7 @@ mod tests {
         }
         assert!(!legend.signs.contains(&Sign::Dead) && !legend.signs.contains(&Sign::Marker));
         let process = "us-east/n1".to_owned();
-        player.command(PlayerCommand::Act(CRASH.at(process)));
+        player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
         assert!(player.view_model().stage.legend.signs.contains(&Sign::Dead));
 
         let mut store = Player::new(World::new(object_store()).unwrap());
@@ -225,9 +225,9 @@ mod tests {
     #[test]
     fn a_colour_is_named_after_its_subjects() {
         let mut player = Player::new(World::new(work_queue()).unwrap());
-        player.command(PlayerCommand::SetReducedMotion(true));
+        player.dispatch(PlayerCommand::SetReducedMotion(true));
         for _ in 0..40 {
-            player.command(PlayerCommand::HopForward);
+            player.dispatch(PlayerCommand::HopForward);
             while player.is_active() {
                 player.tick(16.0);
             }

@@ -38,7 +38,7 @@ pub struct PlaybackView {
     /// The pace.
     pub pace: Pace,
     /// The bars of the scrubber: one for each hop, or as many as can be told apart.
-    pub buckets: Vec<ScrubberBar>,
+    pub bars: Vec<ScrubberBar>,
     /// The steps that matter, as marks on the scrubber.
     pub milestones: Vec<Milestone>,
     /// All branches, oldest first.

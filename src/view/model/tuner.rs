@@ -184,7 +184,7 @@ mod tests {
 
     fn tuner(player: &mut Player, a: &str, b: &str) -> LinkSliders {
         let [a, b] = [a, b].map(|name| player.world().process(name).unwrap());
-        player.command(PlayerCommand::Select(Some(Entity::link(a, b))));
+        player.dispatch(PlayerCommand::Select(Some(Entity::link(a, b))));
         let model = player.view_model();
         model.sliders.as_deref().unwrap().clone()
     }
@@ -215,13 +215,14 @@ mod tests {
     #[test]
     fn a_turn_is_one_input_for_every_way_between_two_clusters_and_reset_takes_it_back() {
         let mut player = Player::new(World::new(two_regions()).unwrap());
-        player.command(PlayerCommand::SetReducedMotion(true));
+        player.dispatch(PlayerCommand::SetReducedMotion(true));
         let before = tuner(&mut player, "eu-west/n1", "us-east/n1");
         let step = before.at(LinkProperty::Latency) + 2;
-        player.command(PlayerCommand::Act(before.turn(LinkProperty::Latency, step).unwrap()));
+        player
+            .dispatch(PlayerCommand::ApplyInput(before.turn(LinkProperty::Latency, step).unwrap()));
         let loss = tuner(&mut player, "eu-west/n1", "us-east/n1").turn(LinkProperty::Loss, 3);
-        player.command(PlayerCommand::Act(loss.unwrap()));
-        let inputs = &player.playback.timeline.history.branches()[0].inputs;
+        player.dispatch(PlayerCommand::ApplyInput(loss.unwrap()));
+        let inputs = player.inputs();
         assert_eq!(inputs.len(), 2, "each turn is one input in the log");
         let after = tuner(&mut player, "eu-west/n3", "us-east/n2");
         let now = after.steps(LinkProperty::Latency)[after.at(LinkProperty::Latency)];
@@ -233,7 +234,7 @@ mod tests {
         let plates: Vec<_> = plates.filter_map(|line| line.pill.as_ref()).collect();
         assert!(plates.iter().any(|plate| plate.label.text.contains("80 ms")));
         assert!(plates.len() <= 2, "that of the first and that of the selected: {plates:?}");
-        player.command(PlayerCommand::Act(after.reset().unwrap()));
+        player.dispatch(PlayerCommand::ApplyInput(after.reset().unwrap()));
         let again = tuner(&mut player, "eu-west/n1", "us-east/n1");
         assert_eq!(again.reset(), None);
     }
@@ -241,12 +242,12 @@ mod tests {
     #[test]
     fn a_link_within_a_cluster_and_one_to_an_app_are_tuned_alone() {
         let mut player = Player::new(World::new(one_order()).unwrap());
-        player.command(PlayerCommand::SetReducedMotion(true));
+        player.dispatch(PlayerCommand::SetReducedMotion(true));
         for (a, b) in [("us-east/n1", "us-east/n2"), ("us-east/n1", "checkout")] {
             let tuned = tuner(&mut player, a, b);
             assert_eq!(tuned.reset(), None, "{a} {b}");
             let turn = tuned.turn(LinkProperty::Latency, 9).unwrap();
-            player.command(PlayerCommand::Act(turn));
+            player.dispatch(PlayerCommand::ApplyInput(turn));
             assert!(tuner(&mut player, a, b).reset().is_some());
         }
         let other = tuner(&mut player, "us-east/n1", "us-east/n3");

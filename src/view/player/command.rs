@@ -1,16 +1,17 @@
 //! The commands of the page to the player.
 //!
-//! Every button, key, click and message from a host page becomes one of these; the page has no
-//! other way to change anything.
+//! Every button, key, click and message from a host page becomes one of these. Only the console's lines
+//! have a method of their own, because they have results.
+
+use std::sync::Arc;
 
 use crate::client::OpId;
+use crate::client::object::File;
 use crate::kernel::{BranchId, EventId, ProcId, Time};
-
-use crate::world::Input;
-
 use crate::view::base::entity::Entity;
 use crate::view::base::traffic_class::Class;
 use crate::view::model::{LayoutHints, Pace};
+use crate::world::Input;
 
 /// A command to the player.
 #[derive(Debug, Clone, PartialEq)]
@@ -58,8 +59,12 @@ pub enum PlayerCommand {
     /// Adds an application of this kind (see [`crate::client::Behaviour::KINDS`]) near the selected thing,
     /// and selects it.
     AddApp(&'static str),
-    /// Gives the world an input. In the past, that begins a new branch.
-    Act(Input),
+    /// Applies an input to the world. In the past, that begins a new branch.
+    ApplyInput(Input),
+    /// Gives the console a file that its lines can name.
+    AddFile(Arc<File>),
+    /// Interrupts the console's latest line.
+    Interrupt,
     /// Gives the current lesson a command.
     Lesson(LessonCommand),
     /// Shows or hides a class of traffic, on the stage, in the diagram and as steps.
@@ -88,6 +93,8 @@ pub enum PlayerCommand {
     SetHints(LayoutHints),
     /// Sets whether the person prefers reduced motion (`prefers-reduced-motion`).
     SetReducedMotion(bool),
+    /// Shows a notice until it is dismissed.
+    ShowNotice(String),
     /// Closes the panel of an error or a notice.
     DismissNotice,
     /// Sets whether the exact sentence behind a lesson's caption is shown. If so, steps go from hop to hop,
@@ -96,8 +103,8 @@ pub enum PlayerCommand {
 }
 
 impl PlayerCommand {
-    /// Returns whether it only changes the picture: then it is possible while the player works.
-    pub(crate) const fn only_looks(&self) -> bool {
+    /// Returns whether it leaves the world and the cursor alone: then it is possible while the player works.
+    pub(crate) const fn is_view_only(&self) -> bool {
         matches!(
             self,
             Self::SwitchView(_)
@@ -109,6 +116,8 @@ impl PlayerCommand {
                 | Self::SetHints(_)
                 | Self::SetReducedMotion(_)
                 | Self::SetPace(_)
+                | Self::AddFile(_)
+                | Self::ShowNotice(_)
                 | Self::DismissNotice
                 | Self::ShowDetails(_)
         )

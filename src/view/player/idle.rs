@@ -13,17 +13,17 @@ use crate::world::World;
 
 /// Returns whether nothing shown will happen without an input. It may return false for a world at rest,
 /// but never true for another.
-pub(super) fn is_quiet(world: &World, filter: &Filter) -> bool {
+pub(super) fn is_idle(world: &World, filter: &Filter) -> bool {
     if filter.shows(Class::Heartbeat) || filter.shows(Class::Protocol) {
         return false;
     }
     world.open_ops() == 0
-        && clients_are(world)
-        && apps_are(world)
-        && servers_are(world)
-        && streams_are(world)
-        && consumers_are(world)
-        && sourcings_are(world)
+        && are_clients_idle(world)
+        && are_apps_idle(world)
+        && are_servers_idle(world)
+        && are_streams_idle(world)
+        && are_consumers_idle(world)
+        && are_sourcings_idle(world)
         && !is_spreading(world, Time(0))
 }
 
@@ -38,13 +38,13 @@ pub(super) fn is_spreading(world: &World, since: Time) -> bool {
 }
 
 /// Returns whether a server is down or a link faulty: then a mirror may wait for as long as that is so.
-pub(super) fn is_broken(world: &World) -> bool {
+pub(super) fn has_faults(world: &World) -> bool {
     world.servers().any(|(_, state, _)| state != ProcState::Up)
         || world.sim().links().any(|(_, link)| link.is_faulty())
 }
 
 /// Returns whether every mirror and source is in contact with its origin and up to date.
-pub(super) fn sourcings_are(world: &World) -> bool {
+pub(super) fn are_sourcings_idle(world: &World) -> bool {
     world.sourcings().iter().all(|sourcing| {
         let heard = sourcing.silent_for(world).is_some_and(|silent| silent <= RECENT);
         heard && sourcing.origin_server.is_some() && sourcing.behind == 0
@@ -52,7 +52,7 @@ pub(super) fn sourcings_are(world: &World) -> bool {
 }
 
 /// Returns whether all applications only wait for messages, and none will be restarted.
-fn apps_are(world: &World) -> bool {
+fn are_apps_idle(world: &World) -> bool {
     let kind = |client: &Client| client.program().map(|program| program.behaviour().kind());
     world.clients().all(|(process, state, client)| match client.activity() {
         None | Some(Activity::Off | Activity::Done) => true,
@@ -67,7 +67,7 @@ fn apps_are(world: &World) -> bool {
 }
 
 /// Returns whether every running client is connected.
-fn clients_are(world: &World) -> bool {
+fn are_clients_idle(world: &World) -> bool {
     world.clients().all(|(_, state, client)| {
         state == ProcState::Down || client.connection().connected_to().is_some()
     })
@@ -75,12 +75,12 @@ fn clients_are(world: &World) -> bool {
 
 /// Returns whether every consumer has a leader, and no ack wait, pause or pull request will end by
 /// itself.
-fn consumers_are(world: &World) -> bool {
+fn are_consumers_idle(world: &World) -> bool {
     world.consumers().iter().all(|consumer| {
         let pauses = consumer.config().is_some_and(|config| config.pause_until.is_some());
         // The consumer of a mirror or source soon gets a report of the stored messages.
-        let told = consumer.config().is_some_and(|c| c.ack_policy == AckPolicy::FlowControl);
-        let waits = consumer.pending().iter().any(|p| told || p.queued || p.deadline.is_some())
+        let reported = consumer.config().is_some_and(|c| c.ack_policy == AckPolicy::FlowControl);
+        let waits = consumer.pending().iter().any(|p| reported || p.queued || p.deadline.is_some())
             || consumer.waiting().iter().any(|waiting| waiting.expires.is_some());
         let dead = consumer.replicas.iter().all(|replica| replica.state == ProcState::Down);
         dead || !pauses && !waits && consumer.leader().is_some()
@@ -89,7 +89,7 @@ fn consumers_are(world: &World) -> bool {
 
 /// Returns whether every cluster with a meta group has a meta leader, its running servers are connected
 /// with each other, no server is paused and no link is faulty.
-fn servers_are(world: &World) -> bool {
+fn are_servers_idle(world: &World) -> bool {
     let clusters = 0..world.topology().clusters.len();
     clusters.into_iter().all(|cluster| {
         let own = || world.servers().filter(move |(id, ..)| world.cluster_of(*id) == Some(cluster));
@@ -110,7 +110,7 @@ fn servers_are(world: &World) -> bool {
 
 /// Returns whether every stream has a leader, all running replicas are up to date, and no message will
 /// expire.
-fn streams_are(world: &World) -> bool {
+fn are_streams_idle(world: &World) -> bool {
     world.streams().iter().all(|stream| {
         let Some(best) = stream.best() else { return true };
         let complete = stream.replicas.iter().all(|replica| {

@@ -1,199 +1,206 @@
-//! Navigation: hops forward and back, steps, seeks, branches, undo.
+//! Moving on: playing, steps from milestone to milestone, and the parts of a talk. Where the events are not
+//! known yet, the player looks ahead and shows their highlights.
 
-use crate::kernel::{BranchId, Span, Time};
-use crate::view::base::names::Names;
-use crate::view::base::traffic_class::Class;
-use crate::view::caption;
-use crate::view::events::step_index::Hop;
+use crate::lesson::WaitReason;
 
 use super::Player;
-use super::playback::{Goal, Mode, Moment, Playback};
-
-/// The longest virtual time a hop looks ahead.
-const FAR: Span = Span::secs(90);
-/// The longest virtual time a step over an operation runs.
-const STEP_LIMIT: Span = Span::secs(30);
-/// The number of moments that undo remembers.
-const UNDO: usize = 64;
+use super::command::LessonCommand;
+use super::highlights::Highlights;
+use super::lookahead::{Lookahead, Outcome, Until};
 
 impl Player {
-    pub(super) fn show_classes(&mut self, classes: &[Class], shown: bool) {
-        let mut changed = false;
-        for class in classes {
-            changed |= self.playback.timeline.filter.set(*class, shown);
+    /// Plays on from here. In a lesson, it shows known events again, and skips idle time.
+    pub(super) fn play(&mut self) {
+        self.playback.stop_stepping();
+        if !self.playback.lesson().tells_story() {
+            self.playback.leave_waiting_lesson();
+            return self.playback.play();
         }
-        if !changed {
+        if self.play_known_highlights() {
             return;
         }
-        self.view.version += 1;
-        self.playback.clock.flights = None;
-        self.playback.at_rest = false;
-        self.playback.timeline.refilter();
+        if self.playback.lesson().is_idle(self.playback.timeline()) {
+            return self.replay_highlights();
+        }
+        self.look_ahead(Until::Idle, |_| {});
     }
-}
 
-impl Playback {
-    /// Goes to the next hop: at once if `hurry`, else playing.
-    pub(super) fn hop_forward(&mut self, hurry: bool) {
-        if self.lesson.tells_story() && self.step_moment(true) {
+    /// Goes to the next milestone, and shows the highlights of what leads to it. In a lesson, goes to the
+    /// next hop.
+    pub(super) fn step_forward(&mut self) {
+        if self.playback.lesson().is_active() {
+            return self.playback.hop_forward(self.view.reduced_motion());
+        }
+        self.playback.start_stepping();
+        self.end_highlights();
+        if self.playback.seek_next_milestone() {
             return;
         }
-        self.before_time_passes();
-        // A second press does not wait for the first one's frame to arrive.
-        let hurry = hurry || matches!(self.mode, Mode::Hop | Mode::Run(_));
-        if self.nothing_to_come() {
-            return self.play();
+        if self.playback.nothing_to_come() {
+            return self.playback.come_to_rest();
         }
-        if hurry {
-            return self.run(Goal::Hop, FAR);
-        }
-        self.play();
-        if self.mode == Mode::Play {
-            self.mode = Mode::Hop;
-        }
+        self.look_ahead(Until::Milestone, |_| {});
     }
 
-    pub(super) fn hop_back(&mut self) {
-        if self.lesson.tells_story() && self.step_moment(false) {
-            return;
+    /// Goes on by one part: ends what is being shown, goes to the next known moment, or lets the lesson go
+    /// on, after an experiment from where that began. The lesson answers its questions and does its tasks
+    /// itself. Outside of lessons, goes to the next milestone.
+    pub(super) fn next_part(&mut self) {
+        let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());
+        if self.playback.shows_highlights() && lesson.is_active() {
+            return self.end_highlights();
         }
-        self.rest();
-        let number = self.timeline.hop_number();
-        let here = self.timeline.spot();
-        let exactly = self
-            .timeline
-            .hop()
-            .is_some_and(|hop| (hop.position, hop.at) == (here.position, here.at));
-        let target = if exactly { number.saturating_sub(1) } else { number };
-        self.go_to_hop(target);
-    }
-
-    /// Goes to the hop with this number; 0 is the beginning.
-    fn go_to_hop(&mut self, number: usize) {
-        let hop = number.checked_sub(1).and_then(|n| self.timeline.hops().get(n)).copied();
-        self.seek(hop.map_or(self.timeline.history.start_position(), |hop| hop.position));
-    }
-
-    /// Goes to the end of the current operation, or of the next known one.
-    pub(super) fn step_over(&mut self) {
-        if self.nothing_to_come() {
-            return self.play();
-        }
-        let known = self.timeline.hops().get(self.timeline.hop_number()..).unwrap_or_default();
-        let comes = known.iter().any(|hop| self.timeline.ends_an_operation(*hop));
-        if self.timeline.world().open_ops() > 0 || comes {
-            self.run(Goal::OpEnd, STEP_LIMIT);
-        } else {
-            self.run(Goal::Hop, STEP_LIMIT);
-        }
-    }
-
-    /// Goes to a position of this branch, exactly as it was when it was first reached.
-    pub(super) fn seek(&mut self, position: u64) {
-        self.rest();
-        let history = &mut self.timeline.history;
-        let (start, end) = (history.start_position(), history.end_position());
-        let position = position.clamp(start, end);
-        if history.cursor().position() == position {
-            // Time may have passed since then; going elsewhere and back undoes that.
-            if position > start {
-                history.seek(position - 1);
-            } else if end > start {
-                history.seek(start + 1);
+        if !lesson.tells_story() {
+            if timeline.is_off_talk() {
+                self.view.select(None);
+                return self.playback.return_to_talk();
             }
+            return self.step_forward();
         }
-        history.seek(position);
-        self.arrived();
-    }
-
-    pub(super) fn seek_time(&mut self, at: Time) {
-        self.rest();
-        let end = self.timeline.history.head().now();
-        if at > end {
-            self.timeline.history.seek(self.timeline.history.end_position());
-            self.moved();
-            return self.run(Goal::Time(at), at.since(end) + Span(1));
+        if !lesson.is_on_branch(timeline) {
+            // The audience has seen what happens if …
+            return self.playback.return_to_lesson();
         }
-        self.timeline.history.seek_time(at);
-        self.arrived();
-    }
-
-    pub(super) fn seek_fraction(&mut self, fraction: f64) {
-        let hops = self.timeline.hops().len();
-        let fraction = if fraction.is_finite() { fraction.clamp(0.0, 1.0) } else { 0.0 };
-        if fraction >= 1.0 {
-            return self.seek(self.timeline.history.end_position());
-        }
-        self.go_to_hop((fraction * hops as f64).round() as usize);
-    }
-
-    /// Updates everything after the cursor has jumped.
-    pub(super) fn arrived(&mut self) {
-        self.moved();
-        self.signals.pulses.clear();
-        self.signals.skipped = None;
-        if let Some(hop) = self.timeline.hop() {
-            if hop.position == self.timeline.world().position() {
-                self.signals.pulse(&self.timeline, hop);
-            }
-            self.say_hop(hop);
-        } else {
-            self.signals.announce("The beginning.".to_owned());
-        }
-    }
-
-    pub(super) fn switch_branch(&mut self, branch: BranchId) {
-        let history = &self.timeline.history;
-        if branch == history.current() || branch.0 >= history.branches().len() {
-            return;
-        }
-        self.remember();
-        self.rest();
-        self.timeline.switch(branch);
-        self.arrived();
-    }
-
-    /// Remembers this moment for undo.
-    pub(super) fn remember(&mut self) {
-        let (branch, spot) = (self.timeline.history.current(), self.timeline.spot());
-        self.undo.push(Moment { branch, spot, course: None });
-        if self.undo.len() > UNDO {
-            self.undo.remove(0);
-        }
-    }
-
-    pub(super) fn undo(&mut self) {
-        let Some(moment) = self.undo.pop() else { return };
-        self.rest();
-        if let Some(mut course) = moment.course {
-            // The lesson panel must be drawn again.
-            course.version = self.lesson.course.as_ref().map_or(0, |course| course.version) + 1;
-            self.lesson.course = Some(*course);
-            self.lesson.trial = None;
-        }
-        self.timeline.switch(moment.branch);
-        self.seek(moment.spot.position);
-        self.timeline.history.idle_until(moment.spot.at);
-    }
-
-    /// Shows and announces a hop.
-    pub(super) fn show_hop(&mut self, hop: Hop) {
-        self.signals.pulse(&self.timeline, hop);
-        self.say_hop(hop);
-    }
-
-    /// Announces the sentence of a hop; in a lesson, only the story of its moment, if it has one.
-    pub(super) fn say_hop(&mut self, hop: Hop) {
-        let names = Names::new(self.timeline.world());
-        let text = if self.lesson.tells_story() {
-            let story = self
-                .lesson
-                .film(&self.timeline, self.mode)
-                .filter(|film| film.positions().any(|p| p == hop.position));
-            story.and_then(|film| film.story_at(hop.position)).map(|story| story.caption.text())
-        } else {
-            Some(caption::hop(names, &hop).text())
+        let command = match lesson.wait_reason(timeline) {
+            // The presenter has gone back.
+            None if self.repeat_part() => return,
+            Some(WaitReason::Choice(item)) => LessonCommand::Choose(item, None),
+            Some(WaitReason::Goal(_)) => LessonCommand::DoIt,
+            Some(WaitReason::Stuck | WaitReason::End) => return,
+            _ => LessonCommand::Next,
         };
-        self.signals.announce(text.unwrap_or_default());
+        self.dispatch_lesson(command);
+    }
+
+    /// Goes back by one part: to the end of the previous step, or from an experiment to the lesson. Outside
+    /// of lessons, goes to the milestone before.
+    pub(super) fn previous_part(&mut self) {
+        let lesson = self.playback.lesson();
+        if !lesson.tells_story() {
+            self.playback.step_back();
+        } else if lesson.is_on_branch(self.playback.timeline()) {
+            self.dispatch_lesson(LessonCommand::Back);
+        } else {
+            self.playback.return_to_lesson();
+        }
+    }
+
+    /// Shows the next part again after going back: the rest of this step or, from its end, the next one.
+    /// Returns false if it was not shown yet.
+    fn repeat_part(&mut self) -> bool {
+        let Some(play) = self.playback.lesson().playthrough() else { return false };
+        if !play.has_read_step() {
+            return self.play_known_highlights();
+        }
+        if play.step() >= play.furthest() {
+            return false;
+        }
+        self.dispatch_lesson(LessonCommand::Next);
+        let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());
+        let here = timeline.world().position();
+        let first = timeline.highlights_since(lesson.step_start()).next();
+        if let Some((first, _)) = first.filter(|(_, first)| first.end().position <= here) {
+            self.show_highlights(first);
+        }
+        true
+    }
+
+    /// Performs an action, runs its effects, and shows their highlights.
+    pub(super) fn look_ahead(&mut self, until: Until, action: impl FnOnce(&mut Self)) {
+        if self.lookahead.is_some() {
+            return action(self);
+        }
+        let frozen = Box::new(self.view_model());
+        let log_len = self.playback.lesson().log_len();
+        self.playback.start_recording();
+        action(self);
+        // It begins after the action: that stays, even if another one interrupts the highlights.
+        let from = self.playback.timeline().cursor();
+        self.lookahead = Some((Lookahead::new(until, from, log_len), frozen));
+        self.continue_lookahead();
+    }
+
+    /// Looks ahead for one slice; at the end, shows the highlights from their beginning.
+    pub(super) fn continue_lookahead(&mut self) {
+        let playback = &mut self.playback;
+        let ended = self.lookahead.take_if(|(lookahead, _)| lookahead.run_slice(playback));
+        let Some((lookahead, _)) = ended else { return };
+        let is_answer = lookahead.until() == Until::Answer;
+        match lookahead.finish(playback) {
+            Outcome::Nothing => playback.come_to_rest(),
+            Outcome::SwitchedWorld { in_task: true } => self.do_task(),
+            Outcome::SwitchedWorld { in_task: false } => self.continue_lesson(),
+            Outcome::Highlights(highlights) if highlights.is_instant() => {
+                // A fault is answered at once, but its effects are still to come.
+                self.effects_follow = is_answer && playback.lesson().is_active();
+                playback.add_instant_highlights(highlights);
+                self.highlights_ended();
+            }
+            Outcome::Highlights(highlights) => {
+                self.effects_follow = is_answer;
+                let index = playback.add_highlights(highlights);
+                self.show_highlights(index);
+            }
+        }
+    }
+
+    /// Shows the last highlights of this branch that have moments again.
+    pub(super) fn replay_highlights(&mut self) {
+        self.end_highlights();
+        let all = self.playback.timeline().highlights();
+        if let Some(last) = all.iter().rposition(Highlights::has_moments) {
+            self.show_highlights(last);
+        }
+    }
+
+    /// Shows highlights from their beginning, or only their end with reduced motion.
+    fn show_highlights(&mut self, index: usize) {
+        self.playback.start_highlights(index);
+        if self.view.reduced_motion() {
+            self.end_highlights();
+        } else {
+            self.playback.seek_start_of_highlights();
+        }
+    }
+
+    /// Shows known events again: the highlights of this moment from here on. Returns false if there are none.
+    fn play_known_highlights(&mut self) -> bool {
+        let here = self.world().position();
+        let mut all = self.playback.timeline().highlights().iter().enumerate();
+        match all.find(|(_, next)| here < next.end().position) {
+            Some((index, next)) if next.start().position < here => {
+                self.playback.resume_highlights(index);
+            }
+            Some((index, _)) => self.show_highlights(index),
+            None => return false,
+        }
+        true
+    }
+
+    /// Jumps to the end of the highlights, if any are shown.
+    pub(super) fn end_highlights(&mut self) {
+        if self.playback.shows_highlights() {
+            self.continue_highlights(f64::INFINITY);
+        }
+    }
+
+    /// Shows the highlights for this many milliseconds.
+    pub(super) fn continue_highlights(&mut self, ms: f64) {
+        if self.playback.continue_highlights(ms) {
+            self.highlights_ended();
+        }
+    }
+
+    fn highlights_ended(&mut self) {
+        self.playback.poll_lesson();
+        if !std::mem::take(&mut self.effects_follow) {
+            return;
+        }
+        // The typed line has its answer; its effects go on.
+        if self.playback.lesson().is_active() {
+            self.look_ahead(Until::Effects, |_| {});
+        } else if !self.view.reduced_motion() && !self.playback.is_stepping() {
+            self.playback.play_effects();
+        }
     }
 }

@@ -1,97 +1,203 @@
-//! The timeline: all branches of history, each with its hops, console and films, and the current moment.
+//! The timeline: all branches of history, each with its hops, console and highlights, and the cursor.
 
-use crate::client::Note as ClientNote;
-use crate::console::{LineHistory, Session};
-use crate::kernel::{BranchId, EventKind, LoggedInput};
+use std::sync::Arc;
+
+use crate::client::object::File;
+use crate::console::Session;
+use crate::kernel::{BranchId, LoggedInput, Time};
+use crate::view::base::traffic_class::Class;
 use crate::view::events::filter::Filter;
-use crate::view::events::step_index::{Hop, Track};
-use crate::world::{History, Input, KEYFRAME_INTERVAL, Note, World};
+use crate::view::events::step_index::{Hop, StepIndex};
+use crate::world::{History, Input, KEYFRAME_INTERVAL, Role, World};
 
-use super::film::{Cursor, Highlights};
+use super::highlights::{Cursor, Highlights};
 
 /// The console's default client, for lines that name no other.
 const CONSOLE: &str = "cli";
 
 /// The player's state for a branch.
 #[derive(Debug, Clone)]
-pub(super) struct BranchState {
-    pub(super) track: Track,
-    pub(super) console: Session,
-    pub(super) films: Vec<Highlights>,
+struct BranchState {
+    index: StepIndex,
+    console: Session,
+    highlights: Vec<Highlights>,
 }
 
 impl BranchState {
     /// Creates the state of a branch with these hops and an empty console.
-    pub(super) fn of(track: Track) -> Self {
-        Self { track, console: Session::new(CONSOLE), films: Vec::new() }
+    fn new(index: StepIndex) -> Self {
+        Self { index, console: Session::new(CONSOLE), highlights: Vec::new() }
     }
 
     /// Returns the state of a branch that leaves this one at a position.
     fn fork(&self, position: u64) -> Self {
-        let mut fork = Self { track: self.track.fork(position), ..self.clone() };
+        let mut fork = Self { index: self.index.fork(position), ..self.clone() };
         fork.console.forget_after(position);
-        fork.films.retain(|film| film.to.position <= position);
+        fork.highlights.retain(|highlights| highlights.end().position <= position);
         fork
     }
 }
 
 /// The branches of history, and the current moment on one of them.
 #[derive(Debug)]
-pub struct Timeline {
-    pub(crate) history: History,
-    /// The state of each branch.
-    pub(super) strands: Vec<BranchState>,
-    /// The lines typed before, on any branch.
-    pub(super) lines: LineHistory,
+pub(crate) struct Timeline {
+    history: History,
+    /// The state of each branch of `history`, in the same order.
+    branches: Vec<BranchState>,
     /// The classes of traffic that are shown, and count as hops.
-    pub(super) filter: Filter,
-    /// The index of the shown film of this branch.
-    pub(super) shown: usize,
+    filter: Filter,
+    /// The number of changes of the filter.
+    filter_version: u64,
     /// The branch of a talk that was prepared. Its steps are the speaker's, not those of applications.
-    pub(super) script: Option<BranchId>,
+    talk: Option<BranchId>,
 }
 
+/// Reading.
 impl Timeline {
     pub(super) fn new(world: World) -> Self {
         Self {
-            strands: vec![BranchState::of(Track::new(&world))],
-            lines: LineHistory::default(),
+            branches: vec![BranchState::new(StepIndex::new(&world))],
             filter: Filter::for_clusters(world.topology().clusters.len()),
+            filter_version: 0,
             history: History::new(world, KEYFRAME_INTERVAL),
-            shown: 0,
-            script: None,
+            talk: None,
         }
     }
 
+    pub(super) const fn history(&self) -> &History {
+        &self.history
+    }
+
     /// Returns the world at the current moment.
-    pub fn world(&self) -> &World {
+    pub(super) fn world(&self) -> &World {
         self.history.cursor()
     }
 
-    /// Makes the current branch that of a talk, or no branch.
-    pub(super) fn set_script(&mut self, talk: bool) {
-        self.script = talk.then(|| self.history.current());
-    }
-
-    /// Returns whether the current branch is that of a talk. It stays as it is, whatever the speaker does.
-    pub(super) fn is_on_script(&self) -> bool {
-        self.script == Some(self.history.current())
-    }
-
-    /// Returns whether the speaker has left the branch of the talk, to try something out.
-    pub(super) fn is_off_script(&self) -> bool {
-        self.script.is_some_and(|script| script != self.history.current())
-    }
-
     /// Returns the current moment.
-    pub(super) fn spot(&self) -> Cursor {
+    pub(super) fn cursor(&self) -> Cursor {
         Cursor { position: self.world().position(), at: self.world().now() }
     }
 
+    /// Returns the current branch.
+    pub(super) fn branch(&self) -> BranchId {
+        self.history.current()
+    }
+
+    /// Returns whether the cursor is at the end of its branch.
+    pub(super) fn at_head(&self) -> bool {
+        self.history.at_head()
+    }
+
+    pub(super) const fn filter(&self) -> &Filter {
+        &self.filter
+    }
+
+    /// Returns a number that grows whenever the filter changes.
+    pub(super) const fn filter_version(&self) -> u64 {
+        self.filter_version
+    }
+
+    /// Returns the inputs of the current branch.
+    pub(super) fn inputs(&self) -> &[LoggedInput<Input>] {
+        let branch = self.history.branches().get(self.branch().0);
+        branch.map_or(&[], |branch| &branch.inputs)
+    }
+
+    /// Returns the hops and visible events of the current branch.
+    pub(super) fn index(&self) -> &StepIndex {
+        &self.branches[self.branch().0].index
+    }
+
+    /// Returns the hops of the current branch.
+    pub(super) fn hops(&self) -> &[Hop] {
+        self.index().hops()
+    }
+
+    /// Returns the known hops after the cursor.
+    pub(super) fn later_hops(&self) -> &[Hop] {
+        self.hops().get(self.hop_number()..).unwrap_or_default()
+    }
+
+    /// Returns the number of the current hop: the number of hops up to the cursor.
+    pub(super) fn hop_number(&self) -> usize {
+        self.index().hops_until(self.world().position())
+    }
+
+    /// Returns the current hop.
+    pub(super) fn hop(&self) -> Option<Hop> {
+        self.hop_number().checked_sub(1).and_then(|n| self.hops().get(n)).copied()
+    }
+
+    /// Returns the console of the current branch.
+    pub(super) fn console(&self) -> &Session {
+        &self.branches[self.branch().0].console
+    }
+
+    /// Returns the highlights of the current branch, in order.
+    pub(super) fn highlights(&self) -> &[Highlights] {
+        &self.branches[self.branch().0].highlights
+    }
+
+    /// Returns the highlights since a position that have moments, in order, with their indexes. In the
+    /// others, time only passes. Those that end there, because their only moment was immediate, belong to
+    /// what was before.
+    pub(super) fn highlights_since(
+        &self,
+        position: u64,
+    ) -> impl DoubleEndedIterator<Item = (usize, &Highlights)> {
+        self.highlights().iter().enumerate().filter(move |(_, one)| {
+            one.has_moments() && one.start().position >= position && one.end().position > position
+        })
+    }
+
+    /// Returns the branch of the talk, if there is one.
+    pub(super) const fn talk(&self) -> Option<BranchId> {
+        self.talk
+    }
+
+    /// Returns whether the current branch is that of a talk. It stays as it is, whatever the speaker does.
+    pub(super) fn is_on_talk(&self) -> bool {
+        self.talk == Some(self.branch())
+    }
+
+    /// Returns whether the speaker has left the branch of the talk, to try something out.
+    pub(super) fn is_off_talk(&self) -> bool {
+        self.talk.is_some_and(|talk| talk != self.branch())
+    }
+}
+
+/// Moving the cursor, and changing branches.
+impl Timeline {
+    /// Returns the time of the next event or recorded input.
+    pub(super) fn next_at(&mut self) -> Option<Time> {
+        self.history.next_at()
+    }
+
+    /// Advances by one position. Returns the hop there, if it is a new one; the outer option is none if
+    /// nothing is left to do.
+    pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
+        self.history.forward().then(|| self.record())
+    }
+
+    /// Lets time pass up to `at`, but not beyond the next event.
+    pub(super) fn idle_until(&mut self, at: Time) {
+        self.history.idle_until(at);
+    }
+
+    /// Goes to a position, at most to the end of the branch.
+    pub(super) fn seek(&mut self, position: u64) {
+        self.history.seek(position);
+    }
+
+    /// Goes to the last moment at or before a time.
+    pub(super) fn seek_time(&mut self, at: Time) {
+        self.history.seek_time(at);
+    }
+
     /// Goes to a moment of this branch.
-    pub(super) fn go_to(&mut self, spot: Cursor) {
-        self.history.seek(spot.position);
-        self.history.idle_until(spot.at);
+    pub(super) fn go_to(&mut self, cursor: Cursor) {
+        self.history.seek(cursor.position);
+        self.history.idle_until(cursor.at);
     }
 
     /// Switches to another branch, at the same position if it has one.
@@ -100,122 +206,162 @@ impl Timeline {
         self.refilter();
     }
 
-    /// Returns the state of the current branch.
-    pub(super) fn strand(&self) -> &BranchState {
-        // There is a strand for every branch; the first is always there.
-        let current = self.history.current().0.min(self.strands.len() - 1);
-        &self.strands[current]
-    }
-
-    pub(super) fn strand_mut(&mut self) -> Option<&mut BranchState> {
-        self.strands.get_mut(self.history.current().0)
-    }
-
-    /// Gives the world an input, now. In the past that starts a new branch.
-    pub(super) fn act(&mut self, input: Input) {
-        let (before, position) = (self.history.current(), self.world().position());
+    /// Applies an input to the world, now, and returns its hop. In the past that starts a new branch.
+    pub(super) fn apply_input(&mut self, input: Input) -> Option<Hop> {
+        let (before, position) = (self.branch(), self.world().position());
         self.history.apply_input(input);
-        self.copy_strand(before, position);
+        self.copy_state(before, position);
+        self.record()
     }
 
     /// Starts a new branch at this moment.
     pub(super) fn fork(&mut self) {
-        let (before, position) = (self.history.current(), self.world().position());
+        let (before, position) = (self.branch(), self.world().position());
         self.history.fork();
-        self.copy_strand(before, position);
+        self.copy_state(before, position);
     }
 
-    /// Copies the state of the former branch if history has left it at this position.
-    fn copy_strand(&mut self, before: BranchId, position: u64) {
-        let after = self.history.current();
-        if after != before
-            && let Some(strand) = self.strands.get(before.0)
-        {
-            let fork = strand.fork(position);
-            self.strands.truncate(after.0);
-            self.strands.push(fork);
-        }
+    /// Adds a branch of another history with the same beginning, up to a moment, and goes there.
+    pub(super) fn adopt(&mut self, other: &History, index: &StepIndex, end: Cursor) {
+        self.history.adopt(other, end.position);
+        self.history.idle_until(end.at);
+        self.branches.push(BranchState::new(index.fork(end.position)));
+        self.refilter();
     }
 
     /// Discards the events after this moment.
     pub(super) fn cut(&mut self) {
         let position = self.world().position();
         self.history.cut();
-        if let Some(strand) = self.strand_mut() {
-            *strand = strand.fork(position);
+        *self.state_mut() = self.state_mut().fork(position);
+    }
+
+    /// Makes the current branch that of a talk, or no branch.
+    pub(super) fn set_talk(&mut self, talk: bool) {
+        self.talk = talk.then(|| self.branch());
+    }
+
+    /// Shows or hides classes of traffic. Returns whether that changes anything.
+    pub(super) fn show_classes(&mut self, classes: &[Class], shown: bool) -> bool {
+        let mut changed = false;
+        for class in classes {
+            changed |= self.filter.set(*class, shown);
+        }
+        if changed {
+            self.filter_version += 1;
+            self.refilter();
+        }
+        changed
+    }
+
+    /// Adds highlights to this branch, removes those that end after they begin, and returns their index.
+    pub(super) fn add_highlights(&mut self, new: Highlights) -> usize {
+        let all = &mut self.state_mut().highlights;
+        all.retain(|old| old.end().position <= new.start().position);
+        all.push(new);
+        all.len() - 1
+    }
+
+    pub(super) fn highlights_mut(&mut self, index: usize) -> Option<&mut Highlights> {
+        self.state_mut().highlights.get_mut(index)
+    }
+
+    /// Returns the console of the current branch, and the world that it works on.
+    pub(super) fn console_mut(&mut self) -> (&mut Session, &World) {
+        (&mut self.branches[self.history.current().0].console, self.history.cursor())
+    }
+
+    /// Makes a client the one for the lines typed from now on, if it is a console.
+    pub(super) fn set_console_client(&mut self, name: String) {
+        let (console, world) = self.console_mut();
+        let mut clients = world.topology().clients.iter();
+        if clients.any(|spec| spec.name == name && spec.role == Role::Console) {
+            console.type_as(name);
         }
     }
 
-    /// Returns the inputs of the current branch.
-    pub fn inputs(&self) -> &[LoggedInput<Input>] {
-        let branch = self.history.branches().get(self.history.current().0);
-        branch.map_or(&[], |branch| &branch.inputs)
-    }
-
-    /// Returns the hops of the current branch.
-    pub fn hops(&self) -> &[Hop] {
-        self.strand().track.hops()
-    }
-
-    /// Returns the number of the current hop: the number of hops up to the cursor.
-    pub(super) fn hop_number(&self) -> usize {
-        self.strand().track.hops_until(self.world().position())
-    }
-
-    /// Returns the current hop.
-    pub(super) fn hop(&self) -> Option<Hop> {
-        self.hop_number().checked_sub(1).and_then(|n| self.hops().get(n)).copied()
-    }
-
-    /// Records the cursor's position in the track of its branch.
-    pub(super) fn record(&mut self) -> Option<Hop> {
-        let current = self.history.current().0;
-        let (world, filter) = (self.history.cursor(), &self.filter);
-        self.strands.get_mut(current)?.track.record(world, filter, self.script.is_some())
-    }
-
-    /// Updates the current branch's track if the filter has changed since.
-    pub(super) fn refilter(&mut self) {
-        let current = self.history.current().0;
-        let (head, filter) = (self.history.head(), &self.filter);
-        if let Some(strand) = self.strands.get_mut(current) {
-            strand.track.refilter(head, filter);
+    /// Gives the consoles of all branches a file that their lines can name.
+    pub(super) fn add_file(&mut self, file: &Arc<File>) {
+        for branch in &mut self.branches {
+            branch.console.offer(Arc::clone(file));
         }
     }
 
-    /// Returns whether an operation ends with this hop.
-    pub(super) fn ends_an_operation(&self, hop: Hop) -> bool {
-        let trace = self.history.head().sim().trace();
-        let mut events = trace.since(hop.first).take_while(|event| event.id < hop.end);
-        events.any(|event| {
-            matches!(&event.kind, EventKind::Note(Note::Client(ClientNote::OpEnded { .. })))
-        })
+    fn state_mut(&mut self) -> &mut BranchState {
+        &mut self.branches[self.history.current().0]
     }
 
-    /// Adds a film to those of this branch, and removes those that end after it begins.
-    pub(super) fn keep(&mut self, film: Highlights) {
-        let Some(strand) = self.strand_mut() else { return };
-        strand.films.retain(|kept| kept.to.position <= film.from.position);
-        strand.films.push(film);
-        self.shown = strand.films.len() - 1;
+    /// Copies the state of the former branch if history has left it at this position.
+    fn copy_state(&mut self, before: BranchId, position: u64) {
+        if self.branch() != before {
+            self.branches.push(self.branches[before.0].fork(position));
+        }
     }
 
-    /// Returns the films since a position that have moments, in order, with their numbers. In the others,
-    /// time only passes. One that ends there, because its only moment was immediate, belongs to what was
-    /// before.
-    pub(super) fn films_since(
-        &self,
-        position: u64,
-    ) -> impl DoubleEndedIterator<Item = (usize, &Highlights)> {
-        let is_since = move |film: &Highlights| {
-            film.has_moments() && film.from.position >= position && film.to.position > position
-        };
-        self.strand().films.iter().enumerate().filter(move |(_, film)| is_since(film))
+    /// Records the cursor's position in the index of its branch.
+    fn record(&mut self) -> Option<Hop> {
+        let index = &mut self.branches[self.history.current().0].index;
+        index.record(self.history.cursor(), &self.filter, self.talk.is_some())
     }
 
-    /// Returns the shown film.
-    pub(super) fn film_mut(&mut self) -> Option<&mut Highlights> {
-        let shown = self.shown;
-        self.strand_mut()?.films.get_mut(shown)
+    /// Rebuilds the current branch's index: the filter may have changed since it was made.
+    fn refilter(&mut self) {
+        let index = &mut self.branches[self.history.current().0].index;
+        index.refilter(self.history.head(), &self.filter);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::view::actions::buttons;
+    use crate::world::faults::CRASH;
+    use crate::world::scenes::one_order;
+
+    /// Returns a timeline on which a message was published and acknowledged.
+    fn published() -> Timeline {
+        let world = World::new(one_order()).unwrap();
+        let publish = buttons::publish(&world, world.process("checkout").unwrap()).unwrap();
+        let mut timeline = Timeline::new(world);
+        timeline.apply_input(publish);
+        while timeline.world().open_ops() > 0 {
+            timeline.advance().unwrap();
+        }
+        timeline
+    }
+
+    #[test]
+    fn an_input_in_the_past_starts_a_branch_with_the_hops_before_it() {
+        let mut timeline = published();
+        let old = timeline.hops().to_vec();
+        timeline.seek(old[1].position);
+        let crash = timeline.apply_input(CRASH.at("us-east/n3")).unwrap();
+        assert_eq!(
+            (timeline.branch(), timeline.hops()),
+            (BranchId(1), &[old[0], old[1], crash][..])
+        );
+        timeline.switch(BranchId(0));
+        assert_eq!(timeline.hops(), old);
+    }
+
+    #[test]
+    fn a_cut_discards_later_hops_and_starts_no_branch() {
+        let mut timeline = published();
+        timeline.seek(timeline.hops()[1].position);
+        assert!(!timeline.later_hops().is_empty());
+        timeline.cut();
+        assert!(timeline.at_head() && timeline.later_hops().is_empty());
+        assert_eq!(timeline.history().branches().len(), 1);
+    }
+
+    #[test]
+    fn a_filter_applies_to_other_branches_too() {
+        let mut timeline = published();
+        let hops = timeline.hops().len();
+        timeline.fork();
+        assert!(timeline.show_classes(&Class::INNER, false));
+        assert!(!timeline.show_classes(&Class::INNER, false), "they are hidden already");
+        timeline.switch(BranchId(0));
+        assert!(timeline.hops().len() < hops);
     }
 }

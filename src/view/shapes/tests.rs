@@ -12,7 +12,7 @@ fn player(topology: Topology) -> Player {
     let mut player = Player::new(World::new(topology).unwrap());
     let hints =
         LayoutHints { width: 1100.0, height: 700.0, diagram_width: 900.0, diagram_height: 240.0 };
-    player.command(PlayerCommand::SetHints(hints));
+    player.dispatch(PlayerCommand::SetHints(hints));
     player
 }
 
@@ -72,8 +72,8 @@ fn a_crashed_server_is_drawn_as_down_and_keeps_the_focus() {
     let server = player.view_model().stage.servers[1].clone();
     let id = server.entity.id();
     assert_eq!(with_class(&topology(&player.view_model().stage, &id, ""), "down"), []);
-    player.command(PlayerCommand::Act(CRASH.at(server.full_name.to_string())));
-    player.command(PlayerCommand::RunToIdle);
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(server.full_name.to_string())));
+    player.dispatch(PlayerCommand::RunToIdle);
     while player.tick(100.0) {}
     let shapes = topology(&player.view_model().stage, &id, "");
     assert_eq!(with_class(&shapes, "server").len(), 3);
@@ -87,7 +87,7 @@ fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
     let stage = player.view_model().stage;
     let publisher = stage.apps.iter().find(|app| app.button.is_some()).unwrap().process;
     let cells = with_class(&topology(&stage, "", ""), "cell").len();
-    player.command(PlayerCommand::Press(publisher));
+    player.dispatch(PlayerCommand::Press(publisher));
     let mut packets = Vec::new();
     while player.tick(50.0) {
         packets.extend(with_class(&motion(&player.view_model().motion), "packet"));

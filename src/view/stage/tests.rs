@@ -10,13 +10,13 @@ use crate::world::{Input, Topology};
 
 fn player(topology: Topology) -> Player {
     let mut player = Player::new(World::new(topology).unwrap());
-    player.command(PlayerCommand::SetReducedMotion(true));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
     player
 }
 
 fn run(player: &mut Player, input: Input) {
-    player.command(PlayerCommand::Act(input));
-    player.command(PlayerCommand::RunToIdle);
+    player.dispatch(PlayerCommand::ApplyInput(input));
+    player.dispatch(PlayerCommand::RunToIdle);
     while player.is_active() {
         player.tick(50.0);
     }
@@ -42,9 +42,9 @@ fn name_cross_and_badge_of_a_dead_server_are_apart() {
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0)] {
         let mut player = player(one_order());
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
-        player.command(PlayerCommand::SetHints(hints));
+        player.dispatch(PlayerCommand::SetHints(hints));
         let process = "us-east/n1".to_owned();
-        player.command(PlayerCommand::Act(CRASH.at(process)));
+        player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
         let stage = player.view_model().stage;
         let dead = |hex: &&ServerHex| hex.state == UpState::Down;
         let hex = stage.servers.iter().find(dead).unwrap();
@@ -76,7 +76,7 @@ fn consumers_at_the_same_message_are_all_named() {
 fn a_server_has_what_is_in_its_log() {
     let mut player = player(one_order());
     let checkout = player.world().process("checkout").unwrap();
-    player.command(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Press(checkout));
     // The order is safe as soon as checkout has its ack: by then two servers have it, whether others know or
     // not.
     let acked = |player: &Player| {
@@ -87,7 +87,7 @@ fn a_server_has_what_is_in_its_log() {
         if acked(&player) {
             break;
         }
-        player.command(PlayerCommand::HopForward);
+        player.dispatch(PlayerCommand::HopForward);
         while player.is_active() {
             player.tick(16.0);
         }
@@ -137,7 +137,7 @@ fn what_another_branch_made_is_not_on_the_stage() {
     let before = names(&mut player);
     put(&mut player, "one.txt");
     assert!(names(&mut player).contains(&"one.txt".to_owned()));
-    player.command(PlayerCommand::SeekPosition(start));
+    player.dispatch(PlayerCommand::SeekPosition(start));
     assert_eq!(names(&mut player), before, "it is still to come");
     put(&mut player, "two.txt");
     let after = names(&mut player);
@@ -156,7 +156,7 @@ fn streams_and_apps_of_another_branch_keep_no_place() {
     let start = player.world().position();
     create(&mut player, "FIRST");
     let first = place(&mut player, "FIRST");
-    player.command(PlayerCommand::SeekPosition(start));
+    player.dispatch(PlayerCommand::SeekPosition(start));
     create(&mut player, "OTHER");
     assert_eq!(place(&mut player, "OTHER"), first);
 }
@@ -165,7 +165,7 @@ fn streams_and_apps_of_another_branch_keep_no_place() {
 fn a_selected_stream_is_drawn_whatever_room_there_is() {
     let mut player = player(one_order());
     let hints = LayoutHints { width: 390.0, height: 220.0, ..LayoutHints::default() };
-    player.command(PlayerCommand::SetHints(hints));
+    player.dispatch(PlayerCommand::SetHints(hints));
     let drawn = |player: &mut Player| -> Vec<String> {
         player.view_model().stage.tapes.iter().map(|tape| tape.name.text.clone()).collect()
     };
@@ -176,7 +176,7 @@ fn a_selected_stream_is_drawn_whatever_room_there_is() {
     assert_eq!(drawn(&mut player), ["A", "B", "ORDERS"]);
     for (name, expected) in [("D", "D"), ("A", "D"), ("C", "C"), ("B", "B")] {
         let stream = Entity::Stream { cluster: 0, name: name.into() };
-        player.command(PlayerCommand::Select(Some(stream)));
+        player.dispatch(PlayerCommand::Select(Some(stream)));
         assert_eq!(drawn(&mut player), ["A", expected, "ORDERS"], "{name} is selected");
     }
 }
@@ -192,10 +192,10 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
         ..Draft::default()
     };
     let call = Call::JsPublish { message, count: 1, retries: 0 };
-    player.command(PlayerCommand::Act(Input::Call { client: "admin".to_owned(), call }));
+    player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "admin".to_owned(), call }));
     let mut rejection = None;
     for _ in 0..40 {
-        player.command(PlayerCommand::HopForward);
+        player.dispatch(PlayerCommand::HopForward);
         while player.is_active() {
             player.tick(16.0);
         }
@@ -222,7 +222,7 @@ fn a_stream_that_has_just_lost_its_quorum_is_labelled() {
         .map(|(id, ..)| player.world().name(id).to_owned())
         .collect();
     for follower in followers {
-        player.command(PlayerCommand::Act(CRASH.at(follower)));
+        player.dispatch(PlayerCommand::ApplyInput(CRASH.at(follower)));
     }
     assert_eq!(player.world().stream(0, "ORDERS").unwrap().leader(), leader);
     let stage = player.view_model().stage;

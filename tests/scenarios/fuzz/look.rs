@@ -15,14 +15,14 @@ const THINGS: usize = 30;
 pub(super) fn look(world: &World) {
     let mut player = Player::new(world.clone());
     for entity in things(world).into_iter().take(THINGS) {
-        player.command(PlayerCommand::Select(Some(entity.clone())));
+        player.dispatch(PlayerCommand::Select(Some(entity.clone())));
         let _ = player.view_model();
-        player.command(PlayerCommand::MoreRows);
-        player.command(PlayerCommand::SwitchView(entity));
+        player.dispatch(PlayerCommand::MoreRows);
+        player.dispatch(PlayerCommand::SwitchView(entity));
         let _ = player.view_model();
     }
     for command in [PlayerCommand::HopForward, PlayerCommand::StepOver, PlayerCommand::Play] {
-        player.command(command);
+        player.dispatch(command);
         player.tick(50.0);
         let _ = player.view_model();
     }

@@ -31,7 +31,7 @@ fn a_deleted_message_is_gone_from_every_server() {
         assert_eq!(stat(&mut learner, "copies").as_deref(), Some("3 of 3"));
         let inspection = learner.player.view_model().inspection.unwrap();
         let delete = inspection.actions.iter().find(|action| action.label.starts_with("Delete"));
-        learner.command(PlayerCommand::Act(delete.unwrap().input.clone()));
+        learner.dispatch(PlayerCommand::ApplyInput(delete.unwrap().input.clone()));
         assert_eq!(stat(&mut learner, "copies").as_deref(), Some("0 of 3"), "message {seq}");
     }
     assert_eq!(learner.panel().next, NextStep::End);
@@ -56,7 +56,7 @@ fn a_question_is_asked_in_a_world_where_its_choices_fit() {
     let question = |way: &[&str]| -> LessonView {
         let mut learner = at_task(10, 1);
         way.iter().for_each(|step| ways::perform(&mut learner, step));
-        while learner.player.playback.prepare(10_000) {}
+        while learner.player.prepare(10_000).more {}
         let panel = learner.panel();
         assert_eq!(panel.next, NextStep::Choose);
         learner.finish();

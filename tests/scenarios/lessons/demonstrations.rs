@@ -66,7 +66,7 @@ fn each_makes_its_point_within_twelve_presses() {
         while learner.panel().next != NextStep::End {
             let (text, _) = said(&mut learner);
             assert!(text.chars().count() <= READABLE, "{name}: too long to read: {text}");
-            learner.command(PlayerCommand::NextPart);
+            learner.dispatch(PlayerCommand::NextPart);
             presses += 1;
             assert!(presses <= PRESSES, "{name}: not over after {PRESSES} presses");
         }
@@ -86,10 +86,10 @@ fn one_can_go_back_and_jump_to_any_step() {
         assert_eq!((learner.panel().step, learner.panel().next), (end, NextStep::End), "{name}");
         let told = said(&mut learner);
         for _ in 0..3 {
-            learner.command(PlayerCommand::HopBack);
+            learner.dispatch(PlayerCommand::HopBack);
         }
         for _ in 0..PRESSES {
-            learner.command(PlayerCommand::NextPart);
+            learner.dispatch(PlayerCommand::NextPart);
         }
         assert_eq!((learner.panel().step, said(&mut learner)), (end, told), "{name}");
     }
@@ -104,24 +104,24 @@ fn two_keys_lead_back_and_forth_by_whole_steps() {
         let shown = |learner: &mut Learner| (said(learner), learner.player.world().digest());
         let mut steps = vec![shown(&mut learner)];
         while learner.panel().next != NextStep::End {
-            learner.command(PlayerCommand::NextPart);
+            learner.dispatch(PlayerCommand::NextPart);
             steps.push(shown(&mut learner));
         }
         assert_eq!(steps.len(), lesson.steps.len(), "{name}: a press a step");
         for (n, step) in steps.iter().enumerate().rev().skip(1) {
-            learner.command(PlayerCommand::PreviousPart);
+            learner.dispatch(PlayerCommand::PreviousPart);
             assert_eq!(shown(&mut learner), *step, "{name}, back to step {}", n + 1);
         }
         // After an experiment, the talk goes on where it was left.
-        learner.command(PlayerCommand::Act(CRASH.at("us-east/n1")));
-        learner.command(PlayerCommand::NextPart);
+        learner.dispatch(PlayerCommand::ApplyInput(CRASH.at("us-east/n1")));
+        learner.dispatch(PlayerCommand::NextPart);
         assert_eq!(shown(&mut learner), steps[0], "{name}, after an experiment");
         for (n, step) in steps.iter().enumerate().skip(1) {
-            learner.command(PlayerCommand::NextPart);
+            learner.dispatch(PlayerCommand::NextPart);
             assert_eq!(shown(&mut learner), *step, "{name}, on to step {}", n + 1);
         }
-        learner.command(PlayerCommand::PreviousPart);
-        learner.player.command(PlayerCommand::NextPart);
+        learner.dispatch(PlayerCommand::PreviousPart);
+        learner.player.dispatch(PlayerCommand::NextPart);
         assert!(learner.player.is_showing(), "{name}: the last step is played again");
     }
 }
@@ -131,14 +131,14 @@ fn two_keys_lead_back_and_forth_by_whole_steps() {
 fn a_step_begins_again_after_a_reload() {
     let lesson = read("leader-dies-before-the-ack");
     let mut learner = Learner::new(&lesson);
-    (0..2).for_each(|_| learner.command(PlayerCommand::NextPart));
+    (0..2).for_each(|_| learner.dispatch(PlayerCommand::NextPart));
     let before = said(&mut learner);
-    learner.player.command(PlayerCommand::NextPart);
+    learner.player.dispatch(PlayerCommand::NextPart);
     assert!(learner.player.is_showing());
     let state = learner.player.save_lesson().unwrap();
     learner.player = Player::reopen(&lesson, &state).unwrap();
     assert_eq!(said(&mut learner), before);
-    learner.command(PlayerCommand::NextPart);
+    learner.dispatch(PlayerCommand::NextPart);
     assert_eq!(learner.panel().next, NextStep::End);
 }
 
@@ -146,7 +146,7 @@ fn a_step_begins_again_after_a_reload() {
 fn the_stage_shows_what_they_are_about() {
     let after = |name: &str, presses: usize| {
         let mut learner = Learner::new(&read(name));
-        (0..presses).for_each(|_| learner.command(PlayerCommand::NextPart));
+        (0..presses).for_each(|_| learner.dispatch(PlayerCommand::NextPart));
         learner.player.view_model().stage
     };
     let stage = after("power-cut", 3);
@@ -180,17 +180,17 @@ fn a_question_from_the_audience_gets_its_whole_answer() {
         let lesson = read(name);
         for step in 0..lesson.steps.len() {
             let mut learner = Learner::new(&lesson);
-            (0..step).for_each(|_| learner.command(PlayerCommand::NextPart));
+            (0..step).for_each(|_| learner.dispatch(PlayerCommand::NextPart));
             let world = learner.player.world();
             let leader = world.streams().iter().find_map(StreamView::leader);
             let Some(leader) = leader.map(|leader| world.name(leader).to_owned()) else { continue };
-            learner.command(PlayerCommand::Act(CRASH.at(leader)));
+            learner.dispatch(PlayerCommand::ApplyInput(CRASH.at(leader)));
             for stream in learner.player.world().streams() {
                 let up = stream.replicas.iter().filter(|copy| copy.state == ProcState::Up).count();
                 let can_elect = up * 2 > stream.replicas.len();
                 assert_eq!(stream.leader().is_some(), can_elect, "{name}, step {}", step + 1);
             }
-            learner.command(PlayerCommand::NextPart);
+            learner.dispatch(PlayerCommand::NextPart);
             assert!(!learner.panel().is_free, "{name}: the same key leads back");
         }
     }

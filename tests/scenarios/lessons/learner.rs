@@ -27,12 +27,12 @@ impl Learner {
     /// Gives a command and waits until the lesson waits again.
     pub(crate) fn command(&mut self, command: PlayerCommand) {
         self.did.push(format!("{command:?}").chars().take(160).collect());
-        self.player.command(command);
+        self.player.dispatch(command);
         self.watch();
     }
 
     pub(crate) fn lesson(&mut self, command: LessonCommand) {
-        self.command(PlayerCommand::Lesson(command));
+        self.dispatch(PlayerCommand::Lesson(command));
     }
 
     /// Types a line at the console.
@@ -52,7 +52,7 @@ impl Learner {
             if ms > 2.0 * LONGEST_WAIT_MS {
                 let free = self.panel().is_free;
                 assert!(free, "they wait longer than {ms} ms after {:#?}", self.did);
-                self.player.command(PlayerCommand::Pause);
+                self.player.dispatch(PlayerCommand::Pause);
                 return;
             }
         }
@@ -93,7 +93,7 @@ impl Learner {
 
     /// Chooses the prediction that the author expects, and checks that it is marked as right.
     fn predict(&mut self, panel: &LessonView) {
-        let lesson = Arc::clone(self.player.playback.lesson.play().unwrap().lesson());
+        let lesson = Arc::clone(self.player.playthrough().unwrap().lesson());
         let open = panel.items.iter().rev().find_map(|item| match item {
             LessonItem::Ask(ask) if ask.is_open => Some(ask.item),
             _ => None,

@@ -145,7 +145,8 @@ fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
                 steps.for_each(|step| ways::perform(&mut learner, step));
                 let done = ways::is_done(&mut learner, item, step);
                 if done != is_right {
-                    let printed = learner.player.printed().last().map(|(_, output)| output.clone());
+                    let printed =
+                        learner.player.console_output().last().map(|(_, output)| output.clone());
                     wrong.push(format!(
                         "done: {done} after {:?}; the console: {printed:?}",
                         learner.did

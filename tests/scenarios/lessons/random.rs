@@ -50,14 +50,14 @@ pub(crate) fn anything(learner: &mut Learner, rng: &mut Rng) {
             Some(app) => PlayerCommand::Press(app),
             None => PlayerCommand::HopBack,
         },
-        4 => PlayerCommand::Act(CRASH.set(process, i64::from(rng.below(4) == 0))),
-        5 => PlayerCommand::Act(STOP.at(process)),
-        6 | 7 => PlayerCommand::Act(Input::Restart { process }),
-        8 => PlayerCommand::Act(PAUSE.at(process)),
+        4 => PlayerCommand::ApplyInput(CRASH.set(process, i64::from(rng.below(4) == 0))),
+        5 => PlayerCommand::ApplyInput(STOP.at(process)),
+        6 | 7 => PlayerCommand::ApplyInput(Input::Restart { process }),
+        8 => PlayerCommand::ApplyInput(PAUSE.at(process)),
         9 => match app {
-            Some(app) => {
-                PlayerCommand::Act(Input::RemoveClient { client: world.name(app).to_owned() })
-            }
+            Some(app) => PlayerCommand::ApplyInput(Input::RemoveClient {
+                client: world.name(app).to_owned(),
+            }),
             None => PlayerCommand::Toggle,
         },
         10 => PlayerCommand::HopBack,
@@ -90,7 +90,7 @@ pub(crate) fn anything(learner: &mut Learner, rng: &mut Rng) {
             return learner.type_line(&line.replace("{subject}", &subject));
         }
     };
-    learner.command(command);
+    learner.dispatch(command);
 }
 
 /// Returns a subject of a lesson's stream with this name.

@@ -98,27 +98,27 @@ pub(crate) fn perform(learner: &mut Learner, step: &str) {
         "press" => PlayerCommand::Press(process(words[1])),
         "turn" => {
             let (knob, value) = words[2].split_once('=').unwrap();
-            PlayerCommand::Act(Input::SetKnob {
+            PlayerCommand::ApplyInput(Input::SetKnob {
                 client: name(1),
                 knob: knob.to_owned(),
                 value: value.to_owned(),
             })
         }
-        "kill" => PlayerCommand::Act(CRASH.at(name(1))),
-        "stop" => PlayerCommand::Act(STOP.at(name(1))),
-        "pause" => PlayerCommand::Act(PAUSE.at(name(1))),
-        "resume" => PlayerCommand::Act(Input::Resume { process: name(1) }),
-        "restart" => PlayerCommand::Act(Input::Restart { process: name(1) }),
-        "remove" => PlayerCommand::Act(Input::RemoveClient { client: name(1) }),
-        "cut" => PlayerCommand::Act(CUT.between(name(1), name(2))),
-        "heal" if words[1] == "all" => PlayerCommand::Act(Input::HealAll),
-        "heal" => PlayerCommand::Act(Input::Heal { a: name(1), b: name(2) }),
+        "kill" => PlayerCommand::ApplyInput(CRASH.at(name(1))),
+        "stop" => PlayerCommand::ApplyInput(STOP.at(name(1))),
+        "pause" => PlayerCommand::ApplyInput(PAUSE.at(name(1))),
+        "resume" => PlayerCommand::ApplyInput(Input::Resume { process: name(1) }),
+        "restart" => PlayerCommand::ApplyInput(Input::Restart { process: name(1) }),
+        "remove" => PlayerCommand::ApplyInput(Input::RemoveClient { client: name(1) }),
+        "cut" => PlayerCommand::ApplyInput(CUT.between(name(1), name(2))),
+        "heal" if words[1] == "all" => PlayerCommand::ApplyInput(Input::HealAll),
+        "heal" => PlayerCommand::ApplyInput(Input::Heal { a: name(1), b: name(2) }),
         "wait" => PlayerCommand::Toggle,
         "back" => PlayerCommand::HopBack,
         "select" => PlayerCommand::Select(Some(entity(learner, &words[1..]))),
         _ => panic!("{step:?} is no step"),
     };
-    learner.command(command);
+    learner.dispatch(command);
 }
 
 /// Returns the thing that a click selects: `stream us-east/ORDERS`, `message us-east/ORDERS 1`, `app shop`.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::lesson::{Lesson, LessonEvent, check};
 use crate::view::base::names::Names;
 use crate::view::events::filter::Filter;
-use crate::view::events::step_index::Track;
+use crate::view::events::step_index::StepIndex;
 use crate::view::player::pacing;
 
 use super::{Story, story};
@@ -31,7 +31,7 @@ fn told_of(name: &str, text: &str) -> Vec<(String, Vec<(f64, Story)>)> {
     let mut next = steps.next();
     let history = &mut played.history;
     history.seek(begin);
-    let mut track = Track::new(history.cursor());
+    let mut track = StepIndex::new(history.cursor());
     let filter = Filter::for_clusters(history.cursor().topology().clusters.len());
     let mut all = vec![(lesson.steps[0].title.clone(), Vec::new())];
     while history.cursor().position() < end && history.forward() {

@@ -14,7 +14,7 @@ use crate::world::{Input, Topology, World};
 
 fn player(topology: Topology) -> Player {
     let mut player = Player::new(World::new(topology).unwrap());
-    player.command(PlayerCommand::SetReducedMotion(true));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
     player
 }
 
@@ -27,8 +27,8 @@ fn publish(player: &mut Player, subject: &str, headers: &[(&str, &str)], text: &
         ..Draft::default()
     };
     let call = Call::JsPublish { message, count: 1, retries: 0 };
-    player.command(PlayerCommand::Act(Input::Call { client: "admin".to_owned(), call }));
-    player.command(PlayerCommand::RunToIdle);
+    player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "admin".to_owned(), call }));
+    player.dispatch(PlayerCommand::RunToIdle);
     while player.is_active() {
         player.tick(16.0);
     }
@@ -127,12 +127,12 @@ fn the_switch_shows_the_plain_stream_and_the_bucket_again() {
     let mut player = player(config_bucket());
     let stream = Entity::Stream { cluster: 0, name: "KV_config".into() };
     let as_bucket = player.view_model().stage;
-    player.command(PlayerCommand::SwitchView(stream.clone()));
+    player.dispatch(PlayerCommand::SwitchView(stream.clone()));
     let as_stream = player.view_model().stage;
     assert!(as_bucket.tapes[0].card.is_some() && as_stream.tapes[0].card.is_none());
     assert_eq!(as_stream.tapes[0].cells.len(), 4);
     assert_eq!(as_bucket.servers, as_stream.servers, "nothing else moves");
-    player.command(PlayerCommand::SwitchView(stream));
+    player.dispatch(PlayerCommand::SwitchView(stream));
     assert_eq!(player.view_model().stage, as_bucket);
 }
 
@@ -171,7 +171,7 @@ fn told(player: &mut Player) -> String {
     let mut said = Vec::new();
     for _ in 0..60 {
         let before = player.world().position();
-        player.command(PlayerCommand::HopForward);
+        player.dispatch(PlayerCommand::HopForward);
         while player.is_active() {
             player.tick(16.0);
         }
@@ -191,7 +191,7 @@ fn ask(player: &mut Player, subject: &str, headers: &[(&str, &str)], text: &str)
         ..Draft::default()
     };
     let call = Call::JsPublish { message, count: 1, retries: 0 };
-    player.command(PlayerCommand::Act(Input::Call { client: "admin".to_owned(), call }));
+    player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "admin".to_owned(), call }));
 }
 
 #[test]
@@ -230,7 +230,7 @@ fn the_inspector_lists_keys_with_their_cells_and_objects_with_their_copies() {
     use crate::view::model::{Section, StoredEntry};
     let holdings = |player: &mut Player, name: &str| -> Vec<StoredEntry> {
         let entity = Entity::Stream { cluster: 0, name: name.into() };
-        player.command(PlayerCommand::Select(Some(entity)));
+        player.dispatch(PlayerCommand::Select(Some(entity)));
         let inspection = player.view_model().inspection.unwrap();
         match &inspection.tabs[0].sections[0] {
             Section::Entries { rows, .. } => rows.clone(),
@@ -266,7 +266,7 @@ fn an_application_tells_what_it_knows_of_its_bucket() {
     use crate::view::model::{AppIcon, Section};
     let mut player = player(config_bucket());
     let api = player.world().process("api").unwrap();
-    player.command(PlayerCommand::Select(Some(Entity::App(api))));
+    player.dispatch(PlayerCommand::Select(Some(Entity::App(api))));
     publish(&mut player, "$KV.config.db.host", &[], "db-7.internal");
     let model = player.view_model();
     let pill = model.stage.apps.iter().find(|app| app.process == api).unwrap();
@@ -286,7 +286,7 @@ fn an_upload_is_told_chunk_by_chunk_and_at_its_end_becomes_an_object() {
     let mut player = player(object_store());
     let put = Op::put("assets", "notes.txt", Content::Text("Hello".into()));
     let call = Call::Object(Box::new(put));
-    player.command(PlayerCommand::Act(Input::Call { client: "cli".to_owned(), call }));
+    player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
     let steps = told(&mut player);
     let names = Names::new(player.world());
     let events = names.trace().iter().map(|event| crate::view::caption::event(names, event).text());
@@ -306,7 +306,7 @@ fn an_upload_that_got_its_name_is_not_said_to_be_gone() {
     let mut player = player(object_store());
     let content = Content::Generated { size: 300_000, seed: 1 };
     let call = Call::Object(Op::put("assets", "film.mkv", content).into());
-    player.command(PlayerCommand::Act(Input::Call { client: "cli".to_owned(), call }));
+    player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
     let notes = |player: &mut Player| -> Vec<String> {
         let stage = player.view_model().stage;
         let rows = &stage.tapes[0].card.as_ref().unwrap().rows;
@@ -314,7 +314,7 @@ fn an_upload_that_got_its_name_is_not_said_to_be_gone() {
     };
     let mut seen = false;
     for _ in 0..400 {
-        player.command(PlayerCommand::HopForward);
+        player.dispatch(PlayerCommand::HopForward);
         while player.is_active() {
             player.tick(16.0);
         }

@@ -10,12 +10,12 @@ use crate::world::scenes::{two_regions, whole_picture};
 
 fn player() -> Player {
     let mut player = Player::new(World::new(two_regions()).unwrap());
-    player.command(PlayerCommand::SetReducedMotion(true));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
     player
 }
 
 fn idle(player: &mut Player) {
-    player.command(PlayerCommand::RunToIdle);
+    player.dispatch(PlayerCommand::RunToIdle);
     while player.is_active() {
         player.tick(50.0);
     }
@@ -23,26 +23,25 @@ fn idle(player: &mut Player) {
 
 fn wait(player: &mut Player, secs: u64) {
     let until = player.world().now() + Span::secs(secs);
-    player.playback.expect(Some(until));
-    player.command(PlayerCommand::Play);
-    player.command(PlayerCommand::SetPace(crate::view::Pace::Clock { factor: 10.0 }));
+    player.dispatch(PlayerCommand::SetPace(crate::view::Pace::Clock { factor: 10.0 }));
+    player.dispatch(PlayerCommand::Play);
     for _ in 0..4_000 {
         if player.world().now() >= until {
             break;
         }
         player.tick(100.0);
     }
-    player.command(PlayerCommand::Pause);
+    player.dispatch(PlayerCommand::Pause);
     assert!(player.world().now() >= until);
 }
 
 fn act(player: &mut Player, input: Input) {
-    player.command(PlayerCommand::Act(input));
+    player.dispatch(PlayerCommand::ApplyInput(input));
 }
 
 fn publish(player: &mut Player) {
     let checkout = player.world().process("checkout").unwrap();
-    player.command(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Press(checkout));
     idle(player);
     // It is acknowledged before it has crossed the ocean.
     wait(player, 1);
@@ -114,7 +113,7 @@ fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
 fn a_selected_flow_tells_of_the_consumer_that_nobody_sees() {
     let mut player = player();
     publish(&mut player);
-    player.command(PlayerCommand::Select(Some(mirror())));
+    player.dispatch(PlayerCommand::Select(Some(mirror())));
     let model = player.view_model();
     let line = &model.stage.flows[0];
     assert!(line.selected);
@@ -129,7 +128,7 @@ fn a_selected_flow_tells_of_the_consumer_that_nobody_sees() {
     assert!(told_now.contains("Only messages are copied"), "{told_now}");
     // The origin lists it as well.
     let origin = Entity::Stream { cluster: 0, name: "ORDERS".into() };
-    player.command(PlayerCommand::Select(Some(origin)));
+    player.dispatch(PlayerCommand::Select(Some(origin)));
     let model = player.view_model();
     let said = told(&model);
     assert!(
@@ -148,7 +147,7 @@ fn a_mirror_that_is_cut_off_has_no_contact_until_it_catches_up() {
     let (a, b) = ("us-east".to_owned(), "eu-west".to_owned());
     act(&mut player, CUT.between(a.clone(), b.clone()));
     let checkout = player.world().process("checkout").unwrap();
-    player.command(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Press(checkout));
     wait(&mut player, 5);
     let model = player.view_model();
     assert_eq!(model.stage.flows[0].state, FlowState::Stalled);
@@ -158,7 +157,7 @@ fn a_mirror_that_is_cut_off_has_no_contact_until_it_catches_up() {
     wait(&mut player, 50);
     let model = player.view_model();
     assert_eq!(model.stage.flows[0].state, FlowState::Unreachable, "{}", badge(&model));
-    player.command(PlayerCommand::Select(Some(mirror())));
+    player.dispatch(PlayerCommand::Select(Some(mirror())));
     let said = told(&player.view_model());
     assert!(said.contains("failed attempts"), "{said}");
     act(&mut player, Input::Heal { a, b });
@@ -187,7 +186,7 @@ fn what_is_deleted_at_the_origin_is_seen_to_stay_in_the_mirror() {
     assert_eq!(kept(&mut player), [(1, 2)]);
     api(&mut player, "STREAM.PURGE.ORDERS", "");
     assert_eq!(kept(&mut player), [(1, 1), (1, 2), (1, 3)]);
-    player.command(PlayerCommand::Select(Some(mirror())));
+    player.dispatch(PlayerCommand::Select(Some(mirror())));
     let said = told(&player.view_model());
     assert!(said.contains("Removed in ORDERS in us-east, still kept here"), "{said}");
     assert!(said.contains("| 2 | orders.new | "), "{said}");
@@ -205,7 +204,7 @@ fn sources_name_what_they_take_and_what_becomes_of_it() {
     publish(&mut player);
     wait(&mut player, 3);
     let all = Entity::Flow { cluster: 0, stream: "ALL".into(), source: 0 };
-    player.command(PlayerCommand::Select(Some(all.clone())));
+    player.dispatch(PlayerCommand::Select(Some(all.clone())));
     let model = player.view_model();
     let line = model.stage.flows.iter().find(|line| line.entity == all).unwrap();
     assert_eq!(
@@ -237,7 +236,7 @@ fn flows_of_folded_clusters_are_one_line_but_for_what_is_looked_at() {
     publish(&mut player);
     assert_eq!(player.view_model().stage.flows.len(), 3);
     for cluster in [0, 1] {
-        player.command(PlayerCommand::Fold(cluster));
+        player.dispatch(PlayerCommand::Fold(cluster));
     }
     let model = player.view_model();
     let [line] = &model.stage.flows[..] else { panic!("{:?}", model.stage.flows) };
@@ -251,7 +250,7 @@ fn flows_of_folded_clusters_are_one_line_but_for_what_is_looked_at() {
     assert!(!line.both, "all lead one way");
     let entity = line.entity.clone();
     // The inspector of the line lists them all, whatever fits on the stage.
-    player.command(PlayerCommand::Select(Some(entity)));
+    player.dispatch(PlayerCommand::Select(Some(entity)));
     let inspection = player.view_model().inspection.unwrap();
     let listed = inspection.tabs[0].sections.iter().find_map(|section| match section {
         Section::Table { title: Some(title), rows, .. }
@@ -262,7 +261,7 @@ fn flows_of_folded_clusters_are_one_line_but_for_what_is_looked_at() {
         _ => None,
     });
     assert_eq!(listed, Some(3));
-    player.command(PlayerCommand::Select(Some(mirror())));
+    player.dispatch(PlayerCommand::Select(Some(mirror())));
     let flows = player.view_model().stage.flows.clone();
     assert_eq!(flows.iter().map(|line| line.flows).sum::<usize>(), 3);
     assert!(flows.len() == 2 && flows.iter().any(|line| line.selected && line.flows == 1));
@@ -274,7 +273,7 @@ fn badges_are_on_their_tapes_and_nothing_is_written_over_anything() {
         let mut player = player();
         publish(&mut player);
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
-        player.command(PlayerCommand::SetHints(hints));
+        player.dispatch(PlayerCommand::SetHints(hints));
         let model = player.view_model();
         let Some(tape) = model.stage.tapes.iter().find(|tape| tape.badge.is_some()) else {
             // In a summary, a line of text replaces the badge.

@@ -18,7 +18,7 @@ fn player() -> Player {
 }
 
 fn ask(player: &mut Player, command: LessonCommand) {
-    player.command(PlayerCommand::Lesson(command));
+    player.dispatch(PlayerCommand::Lesson(command));
     for _ in 0..20_000 {
         if !player.tick(16.0) {
             return;
@@ -71,7 +71,7 @@ fn a_learner_who_tries_something_out_comes_back_to_the_same_world() {
     ask(&mut player, LessonCommand::Choose(1, None));
     let (digest, now, before) = (player.world().digest(), player.world().now(), panel(&mut player));
     let server = "us-east/n2".to_owned();
-    player.command(PlayerCommand::Act(CRASH.at(server)));
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(server)));
     while player.tick(16.0) {}
     assert!(panel(&mut player).is_free);
     assert_ne!(player.world().digest(), digest);
@@ -82,7 +82,7 @@ fn a_learner_who_tries_something_out_comes_back_to_the_same_world() {
     ask(&mut player, LessonCommand::Next);
     ask(&mut player, LessonCommand::DoIt);
     assert_eq!(panel(&mut player).next, NextStep::End);
-    assert_eq!(player.playback.lesson.play().unwrap().failures().count(), 0);
+    assert_eq!(player.playthrough().unwrap().failures().count(), 0);
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn the_learner_reaches_a_goal_by_the_button() {
     ask(&mut player, LessonCommand::Choose(1, Some(0)));
     ask(&mut player, LessonCommand::Next);
     let shop = player.world().process("shop").unwrap();
-    player.command(PlayerCommand::Press(shop));
+    player.dispatch(PlayerCommand::Press(shop));
     while player.tick(16.0) {}
     let end = panel(&mut player);
     assert_eq!((end.next, end.is_free), (NextStep::End, false));
@@ -119,8 +119,8 @@ fn the_learner_reaches_a_goal_by_the_button() {
 #[test]
 fn without_motion_a_lesson_is_at_its_next_stop_at_once() {
     let mut player = player();
-    player.command(PlayerCommand::SetReducedMotion(true));
-    player.command(PlayerCommand::Lesson(LessonCommand::Choose(1, Some(0))));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(1, Some(0))));
     assert_eq!((panel(&mut player).next, messages(&player)), (NextStep::Next, 2));
     assert!(!player.is_showing());
 }
@@ -128,7 +128,7 @@ fn without_motion_a_lesson_is_at_its_next_stop_at_once() {
 #[test]
 fn what_happened_is_told_in_few_moments_and_can_be_seen_again() {
     let mut player = player();
-    player.command(PlayerCommand::Lesson(LessonCommand::Choose(1, Some(0))));
+    player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(1, Some(0))));
     let film = player.view_model().highlights.unwrap();
     assert!(film.playing && (1..=5).contains(&film.moments.len()), "{film:#?}");
     assert_eq!(messages(&player), 0, "it is shown from its beginning");
@@ -139,15 +139,15 @@ fn what_happened_is_told_in_few_moments_and_can_be_seen_again() {
     assert!(caption.len() > 10, "the last moment stays: {caption:?}");
     // Back and forth, from moment to moment; the text stays.
     let items = panel(&mut player).items.len();
-    player.command(PlayerCommand::HopBack);
+    player.dispatch(PlayerCommand::HopBack);
     assert_ne!(player.world().digest(), end);
     assert_eq!(panel(&mut player).items.len(), items);
-    player.command(PlayerCommand::Toggle);
+    player.dispatch(PlayerCommand::Toggle);
     while player.tick(16.0) {}
     assert_eq!(player.world().digest(), end);
-    player.command(PlayerCommand::Toggle);
+    player.dispatch(PlayerCommand::Toggle);
     assert!(player.is_showing(), "there is nothing new, so it is shown again");
-    player.command(PlayerCommand::Lesson(LessonCommand::Skip));
+    player.dispatch(PlayerCommand::Lesson(LessonCommand::Skip));
     assert_eq!(player.world().digest(), end);
 }
 
@@ -157,15 +157,15 @@ fn whoever_acts_in_the_middle_of_what_is_shown_acts_there() {
     ask(&mut player, LessonCommand::Choose(1, Some(0)));
     ask(&mut player, LessonCommand::Next);
     let shop = player.world().process("shop").unwrap();
-    player.command(PlayerCommand::Press(shop));
+    player.dispatch(PlayerCommand::Press(shop));
     player.tick(16.0);
-    let branches = player.playback.timeline.history.branches().len();
-    player.command(PlayerCommand::Press(shop));
-    let now = player.playback.timeline.history.branches().len();
+    let branches = player.playback.timeline().history().branches().len();
+    player.dispatch(PlayerCommand::Press(shop));
+    let now = player.playback.timeline().history().branches().len();
     assert_eq!(now, branches, "nobody has seen what would have been");
     while player.tick(16.0) {}
     assert_eq!(panel(&mut player).next, NextStep::End);
-    let inputs = player.playback.timeline.inputs();
+    let inputs = player.playback.timeline().inputs();
     let presses = |logged: &&LoggedInput<Input>| {
         matches!(&logged.input, Input::Call { call: crate::client::Call::JsPublish { .. }, .. })
     };
@@ -187,7 +187,7 @@ fn a_step_taken_again_has_its_questions_and_tasks_open() {
     ask(&mut player, LessonCommand::Again);
     let again = panel(&mut player);
     assert_eq!((again.next, again.step, messages(&player)), (NextStep::Do, 1, 2));
-    player.command(PlayerCommand::Undo);
+    player.dispatch(PlayerCommand::Undo);
     assert_eq!((panel(&mut player).next, messages(&player)), (NextStep::End, 3));
 }
 
@@ -204,7 +204,7 @@ fn a_task_that_cannot_be_done_any_more_is_done_in_the_lessons_own_cluster() {
     assert_eq!((end.next, end.is_free, messages(&player)), (NextStep::End, false, 3));
     assert!(end.has_changed_world, "and the learner is told");
     assert_eq!(end.trouble, Vec::<String>::new());
-    player.command(PlayerCommand::Undo);
+    player.dispatch(PlayerCommand::Undo);
     assert!(player.world().stream(0, "ORDERS").is_none(), "the learner's is kept");
 }
 
@@ -213,7 +213,7 @@ fn time_stands_still_for_a_question_and_passes_beside_it() {
     let mut player = player();
     let asked = (player.world().digest(), player.world().now());
     for command in [PlayerCommand::RunToIdle, PlayerCommand::StepOver] {
-        player.command(command);
+        player.dispatch(command);
         while player.tick(16.0) {}
         assert!(panel(&mut player).is_free);
         ask(&mut player, LessonCommand::Return);
@@ -238,7 +238,7 @@ fn the_console_answers_in_every_step_and_on_every_branch() {
                 player.tick(10.0);
                 ms += 10;
             }
-            let printed = player.printed();
+            let printed = player.console_output();
             let (entry, output) = printed.last().unwrap();
             assert_eq!(entry.line, "nats stream ls");
             assert_eq!(output.state, crate::console::State::Done, "{output:?}");
@@ -253,9 +253,9 @@ fn the_console_answers_in_every_step_and_on_every_branch() {
 }
 
 fn shared(player: &Player) -> Link {
-    let timeline = &player.playback.timeline;
+    let timeline = player.playback.timeline();
     let scene = SceneRef::Own(Box::new(small_lesson().beginning().unwrap()));
-    let place = player.playback.lesson.place(timeline);
+    let place = player.playback.lesson().place(timeline);
     let link = Link::new(scene, timeline.inputs(), player.world()).in_lesson(place);
     Link::decode(&link.encode()).unwrap()
 }
@@ -284,14 +284,14 @@ fn a_link_from_anywhere_in_a_lesson_leads_there() {
         assert_eq!(was.items.len(), is.items.len(), "before {command:?}");
         ask(&mut player, command);
     }
-    // The same in the middle of a film.
-    player.command(PlayerCommand::HopBack);
+    // The same in the middle of the highlights.
+    player.dispatch(PlayerCommand::HopBack);
     let link = shared(&player);
     let mut again = opened(&link);
     assert!(
         link.is_reproduced_by(again.world()),
         "{:?} {}",
-        player.playback.timeline.spot(),
+        player.playback.timeline().cursor(),
         again.world().position()
     );
     assert!(!panel(&mut again).is_free);
@@ -304,8 +304,8 @@ fn a_link_from_beside_a_lesson_leads_beside_it_and_back() {
     ask(&mut player, LessonCommand::Next);
     let step = panel(&mut player).step;
     ask(&mut player, LessonCommand::Leave);
-    player.command(PlayerCommand::Act(CRASH.at("us-east/n3")));
-    player.command(PlayerCommand::HopForward);
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("us-east/n3")));
+    player.dispatch(PlayerCommand::HopForward);
     let link = shared(&player);
     let mut again = opened(&link);
     assert!(link.is_reproduced_by(again.world()));
@@ -325,7 +325,7 @@ fn a_step_opens_without_the_end_of_the_step_before() {
     ask(&mut player, LessonCommand::Next);
     let open = player.view_model();
     assert_eq!(open.caption.text(), "");
-    assert!(open.highlights.is_none_or(|film| film.moments.is_empty()));
+    assert!(open.highlights.is_none_or(|highlights| highlights.moments.is_empty()));
     assert!(!panel(&mut player).has_tried);
     player.enter("nats stream ls");
     while player.tick(16.0) {}
@@ -340,20 +340,14 @@ fn a_learner_types_at_the_console_where_the_task_is() {
     let lesson = Arc::new(Lesson::parse("test.md", &text).unwrap());
     let mut player = Player::for_lesson(lesson).unwrap();
     ask(&mut player, LessonCommand::Choose(1, Some(0)));
-    assert_eq!(player.playback.timeline.console_client(), "cli");
+    assert_eq!(player.console_client(), "cli");
     ask(&mut player, LessonCommand::Next);
-    assert_eq!(
-        (panel(&mut player).next, player.playback.timeline.console_client()),
-        (NextStep::Do, "cli-eu-west")
-    );
+    assert_eq!((panel(&mut player).next, player.console_client()), (NextStep::Do, "cli-eu-west"));
     // Another console that they select stays selected.
     let other = player.world().process("cli").unwrap();
-    player.command(PlayerCommand::Select(Some(Entity::App(other))));
+    player.dispatch(PlayerCommand::Select(Some(Entity::App(other))));
     while player.tick(16.0) {}
-    assert_eq!(
-        (panel(&mut player).next, player.playback.timeline.console_client()),
-        (NextStep::Do, "cli")
-    );
+    assert_eq!((panel(&mut player).next, player.console_client()), (NextStep::Do, "cli"));
 }
 
 #[test]
@@ -400,6 +394,6 @@ fn the_first_moment_of_a_film_keeps_the_others_in_view() {
     };
     let all = labels(&mut player);
     assert!(all.len() > 1, "{all:?}");
-    player.command(PlayerCommand::SeekPosition(all[0].1));
+    player.dispatch(PlayerCommand::SeekPosition(all[0].1));
     assert_eq!(labels(&mut player), all);
 }

@@ -1,4 +1,6 @@
-//! Puts the picture of a moment together from its parts.
+//! The state of the view, such as the selection and the size, and the view model that follows from it.
+
+mod cache;
 
 use std::sync::Arc;
 
@@ -19,129 +21,93 @@ use crate::view::inspect::{self, FEW_ROWS};
 use crate::view::layout::{Layout, Slots};
 use crate::view::model::lesson::LessonView;
 use crate::view::model::{
-    Caption, Diagram, Faults, Inspection, LayoutHints, LinkSliders, Motion, PlaybackView, Stage,
-    Status, ViewModel, WireLine,
+    Caption, Diagram, Faults, Inspection, LayoutHints, LinkSliders, Motion, Stage, Status,
+    ViewModel, WireLine,
 };
 use crate::view::stage;
 use crate::view::stage::ack_timers;
 use crate::view::stage::motion;
 use crate::world::Topology;
 
-use super::Player;
-use super::cache::{Cache, Key};
-use super::playback::{Mode, Playback};
+use super::playback::Playback;
 use super::timeline::Timeline;
+use cache::{Cache, Cached, Key};
 
 /// The number of lines in the wire view.
 const WIRE_LINES: usize = 40;
 
 /// The state of the view, and the parts of the last picture.
 #[derive(Debug, Default)]
-pub struct ViewState {
+pub(super) struct ViewState {
     /// The space to draw in.
-    pub hints: LayoutHints,
+    hints: LayoutHints,
     /// The selected thing.
-    pub selection: Option<Entity>,
-    pub(super) hover: Option<Entity>,
-    pub(super) reduced_motion: bool,
-    /// A counter of changes of the filter and of the view.
-    pub(super) version: u64,
+    selection: Option<Entity>,
+    hover: Option<Entity>,
+    reduced_motion: bool,
+    /// A counter of changes of the view.
+    version: u64,
     /// The buckets and object stores that are shown as plain streams.
     plain: Vec<Entity>,
     /// The clusters whose lanes in the diagram were folded or unfolded by hand.
-    pub(super) folds: Folds,
-    pub(super) places: Slots,
+    folds: Folds,
+    slots: Slots,
     /// The number of rows shown of a long list in the inspector.
-    pub(super) rows: usize,
-    pub(super) cache: Cache,
-}
-
-impl Player {
-    pub(super) fn show(&mut self) -> ViewModel {
-        let Self { playback, view, .. } = self;
-        let stage = view.stage(&playback.timeline);
-        let motion = view.motion(playback, &stage);
-        let (timeline, lesson) = (&playback.timeline, &playback.lesson);
-        let acted = playback.acted.filter(|_| playback.mode == Mode::Rest);
-        let (diagram, caption) = (view.diagram(timeline), view.caption(timeline, acted));
-        let details = lesson.details.then(|| caption.clone());
-        let story = lesson.course.is_some().then(|| lesson.told(timeline));
-        let caption = match story {
-            Some(told) => told.map(|story| story.caption.clone()).unwrap_or_default(),
-            None => caption,
-        };
-        // The exact sentence is shown only where it differs from the story.
-        let details = details.filter(|exact| exact.text() != caption.text());
-        let playing = playback.mode == Mode::Highlights;
-        let film = lesson.course.as_ref().and_then(|_| lesson.film(timeline, playback.mode));
-        let over = !playing && timeline.history.at_head() && lesson.is_calm(timeline);
-        let world = timeline.world();
-        ViewModel {
-            motion,
-            diagram,
-            caption,
-            details,
-            wire: view.wire(timeline),
-            inspection: view.inspection(timeline),
-            lesson: view.lesson_panel(playback),
-            highlights: film.map(|film| film.view(world.position(), playing, over)),
-            sliders: view.tuner(timeline, &stage),
-            playback: PlaybackView::of(playback),
-            classes: timeline.classes(),
-            inner: timeline.filter.inner(),
-            faults: view.faults(timeline),
-            selection: view.selection.clone(),
-            hover: view.hover.clone(),
-            status: Status {
-                seed: world.topology().seed,
-                events: world.sim().trace().len(),
-                digest: format!("{:016x}", world.digest()).chars().take(8).collect(),
-                now: world.now(),
-            },
-            announcement: playback.signals.announcement.clone(),
-            notice: self.notice.clone(),
-            stage,
-        }
-    }
+    rows: usize,
+    cache: Cache,
 }
 
 impl ViewState {
     pub(super) fn new(topology: &Topology) -> Self {
         let clusters = topology.clusters.iter().map(|cluster| cluster.servers.len());
-        let places = Slots::new(clusters).with_hub(hub(topology));
-        Self { places, rows: FEW_ROWS, ..Self::default() }
+        let slots = Slots::new(clusters).with_hub(hub(topology));
+        Self { slots, rows: FEW_ROWS, ..Self::default() }
     }
 
-    fn key(&self, timeline: &Timeline) -> Key {
-        Key {
-            branch: timeline.history.current(),
-            position: timeline.world().position(),
-            now: None,
-            end: 0,
-            version: self.version,
-            selection: self.selection.clone(),
-            hover: self.hover.clone(),
-            hints: Some(self.hints),
-        }
+    pub(super) const fn selection(&self) -> Option<&Entity> {
+        self.selection.as_ref()
     }
 
-    fn stage(&mut self, timeline: &Timeline) -> Arc<Stage> {
-        let key = self.key(timeline);
-        let (world, hints) = (timeline.world(), self.hints);
-        let (selection, hover) = (self.selection.as_ref(), self.hover.as_ref());
-        let (places, plain) = (&mut self.places, &self.plain);
-        if self.cache.stage.branch().is_some_and(|branch| branch != key.branch) {
-            stage::clear(places, [world, timeline.history.head()]);
-        }
-        self.cache
-            .stage
-            .get(key, || Arc::new(stage::build(world, places, hints, selection, hover, plain)))
+    pub(super) const fn hints(&self) -> LayoutHints {
+        self.hints
     }
 
-    fn faults(&mut self, timeline: &Timeline) -> Arc<Faults> {
-        let key = Key { hover: None, hints: None, ..self.key(timeline) };
-        let (world, selection) = (timeline.world(), self.selection.as_ref());
-        self.cache.faults.get(key, || Arc::new(faults::build(world, selection)))
+    pub(super) const fn reduced_motion(&self) -> bool {
+        self.reduced_motion
+    }
+
+    pub(super) const fn slots(&self) -> &Slots {
+        &self.slots
+    }
+
+    pub(super) fn select(&mut self, entity: Option<Entity>) {
+        self.selection = entity;
+        self.rows = FEW_ROWS;
+        self.cache.inspection = Cached::default();
+    }
+
+    pub(super) fn set_hover(&mut self, entity: Option<Entity>) {
+        self.hover = entity;
+    }
+
+    pub(super) const fn set_hints(&mut self, hints: LayoutHints) {
+        self.hints = hints;
+    }
+
+    pub(super) const fn set_reduced_motion(&mut self, reduced: bool) {
+        self.reduced_motion = reduced;
+    }
+
+    /// Doubles the length of the inspector's long lists.
+    pub(super) fn show_more_rows(&mut self) {
+        self.rows *= 2;
+        self.cache.inspection = Cached::default();
+    }
+
+    /// Folds the lanes of a cluster in the diagram into one, or unfolds them.
+    pub(super) fn fold_lanes(&mut self, cluster: usize, folded: bool) {
+        self.folds.insert(cluster, folded);
+        self.version += 1;
     }
 
     /// Switches a bucket or an object store to the plain stream, or back.
@@ -156,20 +122,96 @@ impl ViewState {
 
     /// Folds a cluster into a summary, or unfolds it.
     pub(super) fn fold(&mut self, cluster: usize) {
-        let layout = Layout::new(&self.places, self.hints);
+        let layout = Layout::new(&self.slots, self.hints);
         let Some(now) = layout.clusters.get(cluster).filter(|now| now.fold.is_some()) else {
             return;
         };
-        self.places.fold(cluster, !now.folded);
+        self.slots.fold(cluster, !now.folded);
         self.version += 1;
     }
 
+    /// Returns the picture of the current moment, without a notice.
+    pub(super) fn view_model(&mut self, playback: &mut Playback) -> ViewModel {
+        let stage = self.stage(playback.timeline());
+        let motion = self.motion(playback, &stage);
+        let (timeline, lesson) = (playback.timeline(), playback.lesson());
+        let exact = self.caption(timeline, playback.finished_action());
+        let details = lesson.shows_details().then(|| exact.clone());
+        let caption = match lesson.is_active() {
+            true => lesson.story(timeline).map(|story| story.caption.clone()).unwrap_or_default(),
+            false => exact,
+        };
+        let playing = playback.shows_highlights();
+        let highlights = lesson.is_active().then(|| playback.lesson_highlights()).flatten();
+        let over = !playing && timeline.at_head() && lesson.is_idle(timeline);
+        let world = timeline.world();
+        ViewModel {
+            motion,
+            diagram: self.diagram(timeline),
+            // The exact sentence is shown only where it differs from the story.
+            details: details.filter(|exact| exact.text() != caption.text()),
+            caption,
+            wire: self.wire(timeline),
+            inspection: self.inspection(timeline),
+            lesson: self.lesson_panel(playback),
+            highlights: highlights.map(|one| one.view(world.position(), playing, over)),
+            sliders: self.sliders(timeline, &stage),
+            playback: playback.view(),
+            classes: classes(timeline),
+            inner: timeline.filter().inner(),
+            faults: self.faults(timeline),
+            selection: self.selection.clone(),
+            hover: self.hover.clone(),
+            status: Status {
+                seed: world.topology().seed,
+                events: world.sim().trace().len(),
+                digest: format!("{:016x}", world.digest()).chars().take(8).collect(),
+                now: world.now(),
+            },
+            announcement: playback.feedback().announcement().clone(),
+            notice: None,
+            stage,
+        }
+    }
+
+    fn key(&self, timeline: &Timeline) -> Key {
+        Key {
+            branch: timeline.branch(),
+            position: timeline.world().position(),
+            now: None,
+            end: 0,
+            version: self.version + timeline.filter_version(),
+            selection: self.selection.clone(),
+            hover: self.hover.clone(),
+            hints: Some(self.hints),
+        }
+    }
+
+    fn stage(&mut self, timeline: &Timeline) -> Arc<Stage> {
+        let key = self.key(timeline);
+        let (world, hints) = (timeline.world(), self.hints);
+        let (selection, hover) = (self.selection.as_ref(), self.hover.as_ref());
+        let (slots, plain) = (&mut self.slots, &self.plain);
+        if self.cache.stage.branch().is_some_and(|branch| branch != key.branch) {
+            stage::clear(slots, [world, timeline.history().head()]);
+        }
+        self.cache
+            .stage
+            .get(key, || Arc::new(stage::build(world, slots, hints, selection, hover, plain)))
+    }
+
+    fn faults(&mut self, timeline: &Timeline) -> Arc<Faults> {
+        let key = Key { hover: None, hints: None, ..self.key(timeline) };
+        let (world, selection) = (timeline.world(), self.selection.as_ref());
+        self.cache.faults.get(key, || Arc::new(faults::build(world, selection)))
+    }
+
     fn diagram(&mut self, timeline: &Timeline) -> Arc<Diagram> {
-        let (world, head) = (timeline.world(), timeline.history.head());
-        let end = timeline.history.end_position();
+        let (world, head) = (timeline.world(), timeline.history().head());
+        let end = timeline.history().end_position();
         let key = Key { now: Some(world.now()), end, ..self.key(timeline) };
         let (hints, folds) = (self.hints, &self.folds);
-        let track = &timeline.strand().track;
+        let track = timeline.index();
         let (selection, hover) = (&self.selection, &self.hover);
         self.cache.diagram.get(key, || {
             let selected = Related::new(head, selection);
@@ -180,56 +222,55 @@ impl ViewState {
         })
     }
 
-    /// Returns the sentence for this moment. `acted`: time rests after the effects of an action at that
+    /// Returns the sentence for this moment. `action`: time rests after the effects of an action at that
     /// position; then the last milestone since is told, or the last message that is not about replicas, and
     /// not what followed from it.
-    fn caption(&mut self, timeline: &Timeline, acted: Option<u64>) -> Caption {
+    fn caption(&mut self, timeline: &Timeline, action: Option<u64>) -> Caption {
         let key = Key { hover: None, selection: None, hints: None, ..self.key(timeline) };
         let hop = timeline.hop();
         let world = timeline.world();
         let effects = || {
             let known = timeline.hops().iter().take(timeline.hop_number()).rev();
-            known.take_while(|hop| acted.is_some_and(|at| hop.position > at))
+            known.take_while(|hop| action.is_some_and(|at| hop.position > at))
         };
         let is_outer = |hop: &&Hop| hop.class.is_some_and(|class| !Class::INNER.contains(&class));
-        let told = effects().find(|hop| hop.milestone);
-        if let Some(effect) = told.or_else(|| effects().find(is_outer)) {
+        let milestone = effects().find(|hop| hop.milestone);
+        if let Some(effect) = milestone.or_else(|| effects().find(is_outer)) {
             return caption::hop(Names::new(world), effect);
         }
         self.cache.caption.get(key, || {
             let names = Names::new(world);
             match hop {
                 // An audience gets the plain story.
-                Some(hop) if hop.milestone && timeline.script.is_some() => {
+                Some(hop) if hop.milestone && timeline.talk().is_some() => {
                     let story = caption::story(names, &hop);
                     story.map_or_else(|| caption::hop(names, &hop), |story| story.caption)
                 }
                 Some(hop) => caption::hop(names, &hop),
-                None => caption::beginning(names, timeline.script.is_none()),
+                None => caption::beginning(names, timeline.talk().is_none()),
             }
         })
     }
 
     fn motion(&self, playback: &mut Playback, stage: &Stage) -> Motion {
-        let Playback { timeline, clock, signals, .. } = playback;
-        let mut flights = clock.flights(timeline).to_vec();
-        if playback.lesson.tells_story() && playback.mode != Mode::Highlights {
+        let mut flights = playback.flights().to_vec();
+        if playback.lesson().tells_story() && !playback.shows_highlights() {
             // While a lesson rests, frames still in flight don't belong to its story.
             flights.retain(|flight| flight.arrives == Time::MAX);
         }
-        let (world, still) = (timeline.world(), self.reduced_motion);
+        let (world, still) = (playback.timeline().world(), self.reduced_motion);
         let selected = Related::new(world, &self.selection);
         let pointed = Related::new(world, &self.hover);
         Motion {
             packets: motion::packets(world, stage, &flights, &selected, &pointed, still),
-            pulses: signals.drawn_pulses(world, stage, still),
+            pulses: playback.feedback().pulses(world, stage, still),
             rings: ack_timers::rings(world, stage, &selected),
             expiries: ack_timers::expiries(world.now(), stage, still),
         }
     }
 
     fn lesson_panel(&mut self, playback: &Playback) -> Option<Arc<LessonView>> {
-        let Playback { timeline, lesson, .. } = playback;
+        let (timeline, lesson) = (playback.timeline(), playback.lesson());
         let version = lesson.version();
         let key = Key { hover: None, selection: None, hints: None, version, ..self.key(timeline) };
         self.cache.lesson.get(key, || lesson.view(timeline))
@@ -240,7 +281,7 @@ impl ViewState {
         let key = Key { hints: None, ..self.key(timeline) };
         let world = timeline.world();
         let this = timeline.hop().filter(|hop| hop.position == world.position());
-        let track = &timeline.strand().track;
+        let track = timeline.index();
         let (selection, hover) = (&self.selection, &self.hover);
         self.cache.wire.get(key, || {
             let names = Names::new(world);
@@ -273,8 +314,8 @@ impl ViewState {
         let key = Key { now: Some(tenth), hover: None, hints: None, ..self.key(timeline) };
         let world = timeline.world();
         let cache = &mut self.cache;
-        let same = |kept: &Option<(usize, Arc<Inspection>)>, entity: &Entity| {
-            kept.as_ref().is_some_and(|(_, kept)| kept.entity == *entity)
+        let same = |known: &Option<(usize, Arc<Inspection>)>, entity: &Entity| {
+            known.as_ref().is_some_and(|(_, known)| known.entity == *entity)
         };
         if !same(&cache.last, &entity) {
             cache.last = None;
@@ -299,21 +340,20 @@ impl ViewState {
     }
 
     /// Returns the sliders of the selected link.
-    fn tuner(&self, timeline: &Timeline, stage: &Stage) -> Option<Arc<LinkSliders>> {
+    fn sliders(&self, timeline: &Timeline, stage: &Stage) -> Option<Arc<LinkSliders>> {
         let Some(Entity::Link(a, b)) = self.selection else { return None };
         link_sliders::tuner(timeline.world(), stage, a, b).map(Arc::new)
     }
 }
 
-impl Timeline {
-    /// Returns the classes of traffic that can occur in this world.
-    fn classes(&self) -> Vec<(Class, bool)> {
-        let mirrors = self.world().streams().iter().any(|stream| {
+/// Returns the classes of traffic that can occur in this world.
+fn classes(timeline: &Timeline) -> Vec<(Class, bool)> {
+    let mirrors =
+        timeline.world().streams().iter().any(|stream| {
             stream.config().is_some_and(|c| c.mirror.is_some() || !c.sources.is_empty())
         });
-        let all = Class::ALL.into_iter().filter(|class| *class != Class::Mirror || mirrors);
-        all.map(|class| (class, self.filter.shows(class))).collect()
-    }
+    let all = Class::ALL.into_iter().filter(|class| *class != Class::Mirror || mirrors);
+    all.map(|class| (class, timeline.filter().shows(class))).collect()
 }
 
 /// Returns the cluster that is linked with all the others, if there are more than two clusters.

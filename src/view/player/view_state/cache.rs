@@ -44,7 +44,7 @@ impl<T: Clone> Cached<T> {
     /// Returns the cached part if its key is the same; else makes a new one.
     pub(super) fn get(&mut self, key: Key, make: impl FnOnce() -> T) -> T {
         match &self.0 {
-            Some((kept, part)) if *kept == key => part.clone(),
+            Some((cached, part)) if *cached == key => part.clone(),
             _ => {
                 let part = make();
                 self.0 = Some((key, part.clone()));

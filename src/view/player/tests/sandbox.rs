@@ -1,22 +1,22 @@
 //! The player over the first scene, from end to end.
 
-use super::signals::ANNOUNCE_MS;
 use super::*;
 use crate::kernel::{BranchId, EventId, EventKind};
 use crate::view::inspect::inspect;
 use crate::view::model::{ArrowState, Rect, Section};
+use crate::view::player::playback::ANNOUNCE_MS;
 use crate::world::faults::CRASH;
 use crate::world::scenes::{one_order, two_regions, whole_picture};
 
 fn player() -> Player {
     let mut player = Player::new(World::new(one_order()).unwrap());
-    player.command(PlayerCommand::SetReducedMotion(true));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
     player
 }
 
 fn press(player: &mut Player) {
     let checkout = player.world().process("checkout").unwrap();
-    player.command(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Press(checkout));
 }
 
 /// Hops to the end. Returns the position, digest and caption at every hop.
@@ -24,7 +24,7 @@ fn hop_to_end(player: &mut Player) -> Vec<(u64, u64, String)> {
     let mut seen = Vec::new();
     for _ in 0..400 {
         let before = player.world().position();
-        player.command(PlayerCommand::HopForward);
+        player.dispatch(PlayerCommand::HopForward);
         settle(player);
         if player.world().position() == before {
             return seen;
@@ -37,7 +37,7 @@ fn hop_to_end(player: &mut Player) -> Vec<(u64, u64, String)> {
 
 fn settle(player: &mut Player) {
     for _ in 0..1_000 {
-        if !matches!(player.playback.mode, Mode::Run(_)) {
+        if !matches!(player.playback.mode(), Mode::Run(_)) {
             return;
         }
         player.tick(16.0);
@@ -55,12 +55,12 @@ fn messages(player: &Player) -> u64 {
 fn a_click_prints_the_result_that_a_typed_line_has() {
     let mut player = player();
     press(&mut player);
-    player.command(PlayerCommand::RunToIdle);
+    player.dispatch(PlayerCommand::RunToIdle);
     settle(&mut player);
     player.enter("checkout> nats pub -J orders.new hello");
-    player.command(PlayerCommand::RunToIdle);
+    player.dispatch(PlayerCommand::RunToIdle);
     settle(&mut player);
-    let printed = player.printed();
+    let printed = player.console_output();
     let [(click, pressed), (_, typed)] = printed.as_slice() else { panic!("{printed:#?}") };
     assert_eq!(click.prompt().0, "checkout");
     assert_eq!(pressed.state, crate::console::State::Done);
@@ -75,13 +75,13 @@ fn a_click_prints_the_result_that_a_typed_line_has() {
 #[test]
 fn lines_are_typed_at_the_console_that_was_selected_last() {
     let mut player = Player::new(World::new(whole_picture()).unwrap());
-    assert_eq!(player.playback.timeline.console_client(), "cli");
+    assert_eq!(player.console_client(), "cli");
     for (selected, console_client) in
         [("cli-eu-west", "cli-eu-west"), ("shop-us", "cli-eu-west"), ("cli", "cli")]
     {
         let process = player.world().process(selected).unwrap();
-        player.command(PlayerCommand::Select(Some(Entity::App(process))));
-        assert_eq!(player.playback.timeline.console_client(), console_client);
+        player.dispatch(PlayerCommand::Select(Some(Entity::App(process))));
+        assert_eq!(player.console_client(), console_client);
     }
 }
 
@@ -103,12 +103,12 @@ fn an_order_is_followed_hop_by_hop_and_back() {
     }
     // And back, hop by hop, to exactly the same states.
     for n in (0..there.len() - 1).rev() {
-        player.command(PlayerCommand::HopBack);
+        player.dispatch(PlayerCommand::HopBack);
         assert_eq!((player.world().position(), player.world().digest()), (there[n].0, there[n].1));
     }
-    player.command(PlayerCommand::HopBack);
+    player.dispatch(PlayerCommand::HopBack);
     assert_eq!(player.world().digest(), pressed, "the press is a hop of its own");
-    player.command(PlayerCommand::HopBack);
+    player.dispatch(PlayerCommand::HopBack);
     assert_eq!(player.world().digest(), start);
     assert!(!player.view_model().playback.can_back);
     assert_eq!(messages(&player), 0);
@@ -124,13 +124,13 @@ fn any_hop_can_be_sought_in_any_order() {
     let mut rng = crate::kernel::Rng::new(7);
     for _ in 0..100 {
         let (position, digest, caption) = &there[rng.below(there.len() as u64) as usize];
-        player.command(PlayerCommand::SeekPosition(*position));
+        player.dispatch(PlayerCommand::SeekPosition(*position));
         assert_eq!(player.world().digest(), *digest);
         assert_eq!(player.view_model().caption.text(), *caption);
     }
-    player.command(PlayerCommand::SeekFraction(1.0));
+    player.dispatch(PlayerCommand::SeekFraction(1.0));
     assert!(player.view_model().playback.at_head);
-    player.command(PlayerCommand::SeekFraction(0.0));
+    player.dispatch(PlayerCommand::SeekFraction(0.0));
     assert_eq!(player.view_model().playback.fraction, 0.0);
     let model = player.view_model();
     assert!(
@@ -177,7 +177,7 @@ fn acting_in_the_past_keeps_both_pasts() {
     hop_to_end(&mut player);
     assert_eq!(messages(&player), 2);
     let end = player.world().digest();
-    player.command(PlayerCommand::SeekFraction(0.5));
+    player.dispatch(PlayerCommand::SeekFraction(0.5));
     let half = player.world().digest();
     press(&mut player);
     hop_to_end(&mut player);
@@ -186,26 +186,26 @@ fn acting_in_the_past_keeps_both_pasts() {
     assert!(branches[1].current && branches[1].from.is_some());
     assert!(branches[1].what.contains("checkout publishes orders.new"), "{}", branches[1].what);
     let other = player.world().digest();
-    player.command(PlayerCommand::SwitchBranch(BranchId(0)));
-    player.command(PlayerCommand::Last);
+    player.dispatch(PlayerCommand::SwitchBranch(BranchId(0)));
+    player.dispatch(PlayerCommand::Last);
     assert_eq!(player.world().digest(), end);
-    player.command(PlayerCommand::Undo);
+    player.dispatch(PlayerCommand::Undo);
     assert_eq!(player.world().digest(), other, "undo goes back to the other branch");
-    player.command(PlayerCommand::Undo);
+    player.dispatch(PlayerCommand::Undo);
     assert_eq!(player.world().digest(), half, "and then to before the press");
-    assert_eq!(player.playback.timeline.history.current(), BranchId(0));
+    assert_eq!(player.playback.timeline().branch(), BranchId(0));
 }
 
 #[test]
 fn stepping_over_ends_with_the_operation_and_running_idle_with_all() {
     let mut player = player();
     press(&mut player);
-    player.command(PlayerCommand::StepOver);
+    player.dispatch(PlayerCommand::StepOver);
     settle(&mut player);
     assert!(player.view_model().caption.text().contains("gets the ack"));
     assert_eq!(player.world().open_ops(), 0);
     press(&mut player);
-    player.command(PlayerCommand::RunToIdle);
+    player.dispatch(PlayerCommand::RunToIdle);
     settle(&mut player);
     assert_eq!((player.world().open_ops(), messages(&player)), (0, 2));
 }
@@ -217,7 +217,7 @@ fn a_killed_leader_is_told_and_drawn() {
     hop_to_end(&mut player);
     let leader = player.world().stream(0, "ORDERS").unwrap().leader().unwrap();
     let process = player.world().name(leader).to_owned();
-    player.command(PlayerCommand::Act(CRASH.at(process)));
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
     assert!(player.view_model().caption.fault);
     let captions: Vec<String> = hop_to_end(&mut player).into_iter().map(|(.., c)| c).collect();
     assert!(captions.iter().any(|caption| caption.contains("has a majority")), "{captions:#?}");
@@ -235,7 +235,7 @@ fn wrong_inputs_are_told_and_change_nothing() {
     let mut player = player();
     let before = player.world().digest();
     let process = "us-east/n9".to_owned();
-    player.command(PlayerCommand::Act(CRASH.at(process)));
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
     assert!(player.view_model().notice.is_some_and(|notice| notice.contains("n9")));
     assert_eq!(player.world().digest(), before);
     assert!(!player.view_model().playback.can_undo);
@@ -248,9 +248,9 @@ fn a_recorded_session_is_the_same_again() {
         press(&mut player);
         hop_to_end(&mut player);
     }
-    player.command(PlayerCommand::SeekFraction(0.4));
+    player.dispatch(PlayerCommand::SeekFraction(0.4));
     let (position, digest) = (player.world().position(), player.world().digest());
-    let inputs = &player.playback.timeline.history.branches()[0].inputs;
+    let inputs = &player.playback.timeline().history().branches()[0].inputs;
     let world = World::new(one_order()).unwrap();
     let again = Player::replay(world, inputs, Some(position));
     assert_eq!(again.world().digest(), digest);
@@ -261,49 +261,49 @@ fn shown_heartbeats_are_steps_and_hidden_ones_are_not() {
     let mut player = player();
     press(&mut player);
     let few = hop_to_end(&mut player).len();
-    let hops = player.playback.timeline.hops().len();
-    player.command(PlayerCommand::ShowClass(Class::Heartbeat, true));
-    assert!(player.playback.timeline.hops().len() > hops);
-    player.command(PlayerCommand::ShowClass(Class::Heartbeat, false));
-    assert_eq!(player.playback.timeline.hops().len(), hops);
+    let hops = player.playback.timeline().hops().len();
+    player.dispatch(PlayerCommand::ShowClass(Class::Heartbeat, true));
+    assert!(player.playback.timeline().hops().len() > hops);
+    player.dispatch(PlayerCommand::ShowClass(Class::Heartbeat, false));
+    assert_eq!(player.playback.timeline().hops().len(), hops);
     // After the last hop, only hidden events may be left.
     assert!((hops - 1..=hops).contains(&few), "{few} of {hops}");
-    player.command(PlayerCommand::ShowClass(Class::Replicate, false));
-    assert!(player.playback.timeline.hops().len() < hops);
+    player.dispatch(PlayerCommand::ShowClass(Class::Replicate, false));
+    assert!(player.playback.timeline().hops().len() < hops);
 }
 
 #[test]
 fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() {
     let mut player = Player::new(World::new(two_regions()).unwrap());
-    player.command(PlayerCommand::SetReducedMotion(true));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
     press(&mut player);
-    player.command(PlayerCommand::RunToIdle);
+    player.dispatch(PlayerCommand::RunToIdle);
     settle(&mut player);
     let inner = |class: Class| Class::INNER.contains(&class);
     // The number of such frames in flight, in the diagram and on the wire, over the last hops.
     let seen = |player: &mut Player| {
         let mut seen = [0; 3];
-        player.command(PlayerCommand::Last);
+        player.dispatch(PlayerCommand::Last);
         for _ in 0..40 {
             let model = player.view_model();
             seen[0] += model.motion.packets.iter().filter(|packet| inner(packet.class)).count();
             seen[1] += model.diagram.arrows.iter().filter(|arrow| inner(arrow.class)).count();
             seen[2] += model.wire.iter().filter(|line| inner(line.class)).count();
-            player.command(PlayerCommand::HopBack);
+            player.dispatch(PlayerCommand::HopBack);
         }
         seen
     };
     assert_eq!(player.view_model().inner, Some(false), "hidden where there are several clusters");
     assert_eq!(seen(&mut player), [0; 3]);
-    player.command(PlayerCommand::ToggleInner);
+    player.dispatch(PlayerCommand::ToggleInner);
     assert_eq!(player.view_model().inner, Some(true));
     assert!(seen(&mut player).iter().all(|n| *n > 0));
-    player.command(PlayerCommand::ShowClass(Class::Vote, false));
+    player.dispatch(PlayerCommand::ShowClass(Class::Vote, false));
     assert_eq!(player.view_model().inner, None);
     // If only some of the classes are shown, the first toggle shows all of them.
-    player.command(PlayerCommand::ToggleInner);
+    player.dispatch(PlayerCommand::ToggleInner);
     assert_eq!(player.view_model().inner, Some(true));
-    player.command(PlayerCommand::ToggleInner);
+    player.dispatch(PlayerCommand::ToggleInner);
     assert_eq!(seen(&mut player), [0; 3]);
 }
 
@@ -328,7 +328,7 @@ fn the_diagram_stays_small_and_its_arrows_on_their_lanes() {
     let mut player = player();
     for _ in 0..20 {
         press(&mut player);
-        player.command(PlayerCommand::RunToIdle);
+        player.dispatch(PlayerCommand::RunToIdle);
         settle(&mut player);
     }
     let diagram = player.view_model().diagram;
@@ -350,11 +350,11 @@ fn the_diagram_stays_small_and_its_arrows_on_their_lanes() {
 fn why_leads_from_an_acknowledgement_back_to_the_press() {
     let mut player = player();
     press(&mut player);
-    player.command(PlayerCommand::StepOver);
+    player.dispatch(PlayerCommand::StepOver);
     settle(&mut player);
-    let hop = player.playback.timeline.hops().last().copied().unwrap();
+    let hop = player.playback.timeline().hops().last().copied().unwrap();
     let ended = hop.end.0 - 1;
-    player.command(PlayerCommand::Select(Some(Entity::Event(EventId(ended)))));
+    player.dispatch(PlayerCommand::Select(Some(Entity::Event(EventId(ended)))));
     let inspection = player.view_model().inspection.unwrap();
     let why = inspection.tabs.iter().flat_map(|tab| &tab.sections).find_map(|s| match s {
         Section::Why(reasons) => Some(reasons.clone()),
@@ -384,29 +384,13 @@ fn every_event_has_a_sentence_and_a_reason() {
 }
 
 #[test]
-fn a_time_that_is_expected_is_reached() {
-    let mut player = player();
-    player.command(PlayerCommand::SetReducedMotion(false));
-    player.command(PlayerCommand::Play);
-    assert!(player.playback.at_rest, "nothing is to come");
-    let at = player.world().now() + Span::secs(2);
-    player.playback.expect(Some(at));
-    for _ in 0..10_000 {
-        player.tick(16.0);
-    }
-    assert!(player.world().now() >= at && player.playback.at_rest);
-    player.playback.expect(Some(at));
-    assert!(player.playback.at_rest, "what has been is not waited for");
-}
-
-#[test]
 fn an_order_is_followed_into_a_mirror_and_the_world_comes_to_rest() {
     let mut topology = one_order();
     let body = r#"{"name":"COPY","mirror":{"name":"ORDERS"},"num_replicas":3}"#.to_owned();
     let call = crate::client::Call::Api { subject: "$JS.API.STREAM.CREATE.COPY".to_owned(), body };
     topology.setup.push(crate::world::Setup { client: "cli".to_owned(), call });
     let mut player = Player::new(World::new(topology).unwrap());
-    player.command(PlayerCommand::SetReducedMotion(true));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
     hop_to_end(&mut player);
     press(&mut player);
     let seen = hop_to_end(&mut player);

@@ -13,18 +13,18 @@ use crate::world::scenes::one_order;
 fn no_label_runs_over_another_at_any_hop_and_size() {
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0), (1280.0, 640.0)] {
         let mut player = Player::new(World::new(one_order()).unwrap());
-        player.command(PlayerCommand::SetReducedMotion(true));
+        player.dispatch(PlayerCommand::SetReducedMotion(true));
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
-        player.command(PlayerCommand::SetHints(hints));
+        player.dispatch(PlayerCommand::SetHints(hints));
         let checkout = player.world().process("checkout").unwrap();
-        player.command(PlayerCommand::Press(checkout));
+        player.dispatch(PlayerCommand::Press(checkout));
         for hop in 0..40 {
             let model = player.view_model();
             let case = format!("{width} x {height}, hop {hop}");
             assert_eq!((model.stage.view.w, model.stage.view.h), (width, height), "{case}");
             no_overlap(&labels(&model), &case);
-            player.command(PlayerCommand::HopForward);
-            while matches!(player.playback.mode, Mode::Run(_)) {
+            player.dispatch(PlayerCommand::HopForward);
+            while matches!(player.playback.mode(), Mode::Run(_)) {
                 player.tick(16.0);
             }
         }
@@ -83,7 +83,7 @@ fn no_label_is_covered_in_lessons_on_a_phone() {
         let mut player = Player::for_lesson(lesson).unwrap();
         let (width, height) = PHONE;
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
-        player.command(PlayerCommand::SetHints(hints));
+        player.dispatch(PlayerCommand::SetHints(hints));
         let mut marks = 0;
         loop {
             while player.tick(250.0) {
@@ -104,7 +104,7 @@ fn no_label_is_covered_in_lessons_on_a_phone() {
                 NextStep::End => break,
                 NextStep::Engine => panic!("it rests without a reason"),
             };
-            player.command(PlayerCommand::Lesson(command));
+            player.dispatch(PlayerCommand::Lesson(command));
         }
         assert!(marks > 0, "an app was down");
     }

@@ -10,7 +10,6 @@ use crate::view::{LessonCommand, PlayerCommand};
 use crate::world::TopologyError;
 
 use super::Player;
-use super::playback::{Mode, Playback};
 
 /// The longest time a lesson may keep its reader waiting after an action, in milliseconds.
 pub const LONGEST_WAIT_MS: f64 = 6_000.0;
@@ -71,11 +70,11 @@ pub fn pacing(lesson: &Arc<Lesson>) -> Result<Pacing, TopologyError> {
         while player.is_showing() {
             player.tick(TICK_MS);
             ms += TICK_MS;
-            let Playback { lesson, timeline, .. } = &player.playback;
-            let said = lesson.told(timeline).map(|story| story.caption.text());
+            let story = player.playback.lesson().story(player.playback.timeline());
+            let said = story.map(|story| story.caption.text());
             told.extend(said.filter(|said| told.last() != Some(said)));
         }
-        let Some(play) = player.playback.lesson.play() else { break };
+        let Some(play) = player.playthrough() else { break };
         let step = lesson.steps.get(play.step());
         let title = step.map_or_else(String::new, |step| step.title.clone());
         pacing.waits.push(Wait { step: title, after, ms, told });
@@ -101,7 +100,7 @@ pub fn pacing(lesson: &Arc<Lesson>) -> Result<Pacing, TopologyError> {
             LessonCommand::DoIt => "a task",
             _ => "an answer",
         };
-        player.command(PlayerCommand::Lesson(command));
+        player.dispatch(PlayerCommand::Lesson(command));
     }
     let watching: f64 = pacing.waits.iter().map(|wait| wait.ms).sum();
     pacing.minutes = (reading_ms(lesson) + watching) / 60_000.0;
@@ -132,11 +131,4 @@ fn reading_ms(lesson: &Lesson) -> f64 {
         }
     }
     count / WORDS_A_MINUTE * 60_000.0 + thinking
-}
-
-impl Player {
-    /// Returns whether it shows or computes the next events, so that the user has to wait.
-    pub fn is_showing(&self) -> bool {
-        self.playback.mode != Mode::Rest
-    }
 }

@@ -1,12 +1,11 @@
-//! Signals about what has just happened: pulses, the length of a skipped stretch, and announcements.
+//! Feedback on what has just happened: pulses, the length of a skipped stretch, and announcements.
 
 use crate::kernel::{EventId, Span};
 use crate::view::events::step_index::Hop;
 use crate::view::model::{Announcement, Pulse, Stage};
+use crate::view::player::timeline::Timeline;
 use crate::view::stage::motion;
 use crate::world::World;
-
-use super::timeline::Timeline;
 
 /// The duration of a pulse, in screen milliseconds.
 const PULSE_MS: f64 = 650.0;
@@ -15,23 +14,23 @@ const STILL_AGE: f64 = 0.35;
 /// The time for which the length of a skipped stretch is shown, in screen milliseconds.
 const SKIPPED_MS: f64 = 1_600.0;
 /// The least time between two announcements, in screen milliseconds.
-pub(super) const ANNOUNCE_MS: f64 = 500.0;
+pub(crate) const ANNOUNCE_MS: f64 = 500.0;
 
-/// Signals that end by themselves as screen time passes.
+/// Feedback that ends by itself as screen time passes.
 #[derive(Debug, Default)]
-pub(super) struct Signals {
+pub(crate) struct Feedback {
     /// Screen time, counted while ticking.
-    pub(super) screen_ms: f64,
+    screen_ms: f64,
     /// The pulsing events, and the screen time at which each pulse began.
-    pub(super) pulses: Vec<(EventId, f64)>,
+    pulses: Vec<(EventId, f64)>,
     /// The length of the last skipped stretch, and the screen time at which it was skipped.
-    pub(super) skipped: Option<(Span, f64)>,
-    pub(super) announcement: Announcement,
-    pub(super) to_announce: Option<String>,
+    skipped: Option<(Span, f64)>,
+    announcement: Announcement,
+    to_announce: Option<String>,
     announced_ms: f64,
 }
 
-impl Signals {
+impl Feedback {
     pub(super) fn new() -> Self {
         Self { announced_ms: -ANNOUNCE_MS, ..Self::default() }
     }
@@ -40,26 +39,61 @@ impl Signals {
     pub(super) fn pulse(&mut self, timeline: &Timeline, hop: Hop) {
         // The pulses of earlier hops end.
         self.pulses.retain(|(event, _)| *event < hop.first);
-        let items = timeline.strand().track.items();
+        let items = timeline.index().items();
         let from = items.partition_point(|item| item.event < hop.first);
         let events: Vec<_> = items
             .iter()
             .skip(from)
             .take_while(|item| item.event < hop.end)
-            .filter(|item| item.sight.is_step(&timeline.filter))
+            .filter(|item| item.sight.is_step(timeline.filter()))
             .map(|item| (item.event, self.screen_ms))
             .collect();
         self.pulses.extend(events);
     }
 
     /// Returns the pulses to draw. With reduced motion they stand still.
-    pub(super) fn drawn_pulses(&self, world: &World, stage: &Stage, still: bool) -> Vec<Pulse> {
+    pub(crate) fn pulses(&self, world: &World, stage: &Stage, still: bool) -> Vec<Pulse> {
         let age = |born: f64| match still {
             true => STILL_AGE,
             false => ((self.screen_ms - born) / PULSE_MS).clamp(0.0, 1.0),
         };
         let pulses = self.pulses.iter();
         pulses.filter_map(|(event, born)| motion::pulse(world, stage, *event, age(*born))).collect()
+    }
+
+    /// Returns the text of the live region.
+    pub(crate) const fn announcement(&self) -> &Announcement {
+        &self.announcement
+    }
+
+    /// Returns the length of the idle stretch that was just skipped.
+    pub(super) fn skipped(&self) -> Option<Span> {
+        self.skipped.map(|(span, _)| span)
+    }
+
+    /// Returns whether something changes as screen time passes. With reduced motion, pulses stand `still`.
+    pub(crate) fn is_active(&self, still: bool) -> bool {
+        (!still && !self.pulses.is_empty()) || self.skipped.is_some() || self.to_announce.is_some()
+    }
+
+    /// Shows that an idle stretch was skipped.
+    pub(super) const fn show_skipped(&mut self, span: Span) {
+        self.skipped = Some((span, self.screen_ms));
+    }
+
+    pub(super) fn clear_pulses(&mut self) {
+        self.pulses.clear();
+    }
+
+    /// Removes everything that is drawn.
+    pub(super) fn clear(&mut self) {
+        self.pulses.clear();
+        self.skipped = None;
+    }
+
+    /// Lets screen time pass.
+    pub(super) fn pass(&mut self, ms: f64) {
+        self.screen_ms += ms;
     }
 
     /// Announces a text in the live region.
@@ -69,7 +103,7 @@ impl Signals {
         }
     }
 
-    /// Ends the signals whose time is over, and makes the next announcement if it is due.
+    /// Ends the feedback whose time is over, and makes the next announcement if it is due.
     pub(super) fn fade(&mut self) {
         let now = self.screen_ms;
         self.pulses.retain(|(_, born)| now - born < PULSE_MS);

@@ -12,7 +12,7 @@ fn player(scene: &str) -> Player {
 
 /// Plays until the picture meets a condition, and returns it.
 fn play_until(player: &mut Player, wanted: impl Fn(&ViewModel) -> bool) -> ViewModel {
-    player.command(PlayerCommand::Play);
+    player.dispatch(PlayerCommand::Play);
     for _ in 0..20_000 {
         for _ in 0..4 {
             player.tick(50.0);
@@ -55,7 +55,7 @@ fn a_worker_shows_how_far_its_work_is_and_playing_goes_on() {
 fn a_killed_worker_shows_what_it_had_in_hand() {
     let mut player = player("work-queue");
     play_until(&mut player, |model| pill(model, "worker-1").work.is_some());
-    player.command(PlayerCommand::Act(CRASH.at("worker-1")));
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("worker-1")));
     let model = player.view_model();
     let said = model.caption.text();
     assert!(said.contains("crashes while it works on sequence 1 of TASKS"), "{said}");
@@ -74,7 +74,8 @@ fn a_removed_app_is_off_the_stage_and_its_work_goes_to_the_others() {
     let mut player = player("work-queue");
     play_until(&mut player, |model| pill(model, "worker-1").work.is_some());
     let lanes = player.view_model().diagram.lanes.len();
-    player.command(PlayerCommand::Act(Input::RemoveClient { client: "worker-1".to_owned() }));
+    player
+        .dispatch(PlayerCommand::ApplyInput(Input::RemoveClient { client: "worker-1".to_owned() }));
     let model = player.view_model();
     let said = model.caption.text();
     assert_eq!(said, "worker-1 leaves. It closes its connection and does not come back.");
@@ -89,21 +90,21 @@ fn a_removed_app_is_off_the_stage_and_its_work_goes_to_the_others() {
 #[test]
 fn an_added_app_is_selected_and_its_knobs_are_inputs() {
     let mut player = player("one-order");
-    player.command(PlayerCommand::AddApp("worker"));
+    player.dispatch(PlayerCommand::AddApp("worker"));
     let inspection = player.view_model().inspection.unwrap();
     assert_eq!(inspection.title, "worker-1");
     let panel = inspection.knobs.clone().unwrap();
     let crash = panel.knobs.iter().find(|row| row.knob.name == "crash").unwrap();
     assert_eq!((crash.value.as_str(), crash.step()), ("0%", 0));
-    player.command(PlayerCommand::Act(crash.turn(&panel.client, "12%")));
+    player.dispatch(PlayerCommand::ApplyInput(crash.turn(&panel.client, "12%")));
     let knobs_now = knobs(&mut player);
     let crash = knobs_now.knobs.iter().find(|row| row.knob.name == "crash").unwrap();
     // Between two usual values, the slider shows the lower one.
     assert_eq!((crash.value.as_str(), crash.knob.kind.steps()[crash.step()]), ("12%", "10%"));
     // An invalid value is rejected with a notice, and changes nothing.
-    player.command(PlayerCommand::Act(crash.turn("worker-1", "often")));
+    player.dispatch(PlayerCommand::ApplyInput(crash.turn("worker-1", "often")));
     let model = player.view_model();
     assert!(model.notice.as_ref().unwrap().contains("10%"), "{:?}", model.notice);
-    let inputs = player.playback.timeline.history.branches()[0].inputs.len();
+    let inputs = player.playback.timeline().history().branches()[0].inputs.len();
     assert_eq!(inputs, 2, "adding it and turning one knob");
 }

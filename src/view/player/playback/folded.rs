@@ -7,20 +7,20 @@ use crate::view::stage::motion::Flight;
 use crate::world::World;
 
 /// Returns whether two processes belong to the same folded cluster.
-fn are_inside(world: &World, places: &Slots, a: ProcId, b: ProcId) -> bool {
+fn are_inside(world: &World, slots: &Slots, a: ProcId, b: ProcId) -> bool {
     let (one, other) = (world.cluster_of(a), world.cluster_of(b));
-    one == other && one.is_some_and(|cluster| places.is_folded(cluster))
+    one == other && one.is_some_and(|cluster| slots.is_folded(cluster))
 }
 
 /// Returns the latency of the next arrival that can be followed by eye.
-pub(super) fn next_in_sight(world: &World, places: &Slots, flights: &[Flight]) -> Option<Span> {
+pub(super) fn next_in_sight(world: &World, slots: &Slots, flights: &[Flight]) -> Option<Span> {
     let trace = world.sim().trace();
     let flights = flights.iter().filter(|flight| {
         let to = match trace.get(flight.sent).map(|event| (event.place, &event.kind)) {
             Some((from, EventKind::Sent { to, .. })) => Some((from, *to)),
             _ => None,
         };
-        let is_inside = to.is_some_and(|(from, to)| are_inside(world, places, from, to));
+        let is_inside = to.is_some_and(|(from, to)| are_inside(world, slots, from, to));
         flight.arrives < Time::MAX && !is_inside
     });
     let first = flights.min_by_key(|flight| flight.arrives)?;
@@ -28,7 +28,7 @@ pub(super) fn next_in_sight(world: &World, places: &Slots, flights: &[Flight]) -
 }
 
 /// Returns whether all of a hop happened inside folded clusters.
-pub(super) fn is_out_of_sight(world: &World, places: &Slots, hop: Hop) -> bool {
+pub(super) fn is_out_of_sight(world: &World, slots: &Slots, hop: Hop) -> bool {
     let mut events = world.sim().trace().since(hop.first);
     !hop.input
         && !hop.fault
@@ -37,6 +37,6 @@ pub(super) fn is_out_of_sight(world: &World, places: &Slots, hop: Hop) -> bool {
                 EventKind::Arrived { from, .. } => from,
                 _ => event.place,
             };
-            are_inside(world, places, from, event.place)
+            are_inside(world, slots, from, event.place)
         })
 }

@@ -16,19 +16,19 @@ fn player(topology: Topology) -> Player {
 
 /// Steps forward, and returns the caption there.
 fn step(player: &mut Player) -> String {
-    player.command(PlayerCommand::StepForward);
+    player.dispatch(PlayerCommand::StepForward);
     settle(player);
     player.view_model().caption.text()
 }
 
 fn settle(player: &mut Player) {
     for _ in 0..2_000 {
-        if player.playback.mode == Mode::Rest {
+        if player.playback.mode() == Mode::Paused {
             return;
         }
         player.tick(16.0);
     }
-    panic!("it never rests: {:?}", player.playback.mode);
+    panic!("it never rests: {:?}", player.playback.mode());
 }
 
 /// Steps until a caption has one of these words. Returns the captions on the way.
@@ -45,12 +45,12 @@ fn steps_to(player: &mut Player, wanted: &[&str]) -> Vec<String> {
 }
 
 fn act(player: &mut Player, input: Input) {
-    player.command(PlayerCommand::Act(input));
+    player.dispatch(PlayerCommand::ApplyInput(input));
 }
 
 fn publish(player: &mut Player) {
     let checkout = player.world().process("checkout").unwrap();
-    player.command(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Press(checkout));
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn an_order_is_stored_acknowledged_and_copied() {
     assert!(seen[1].contains("gets the ack"), "{seen:#?}");
     let mut back = Vec::new();
     for _ in 0..2 {
-        player.command(PlayerCommand::StepBack);
+        player.dispatch(PlayerCommand::StepBack);
         back.push(player.view_model().caption.text());
     }
     assert_eq!(back, [seen[1].clone(), seen[0].clone()]);
@@ -130,7 +130,7 @@ fn publish_three_steps_and_kill_the_leader_is_the_same_every_time() {
         publish(&mut player);
         for _ in 0..3 {
             wait(&mut player);
-            player.command(PlayerCommand::StepForward);
+            player.dispatch(PlayerCommand::StepForward);
         }
         wait(&mut player);
         let leader = player.world().stream(0, "ORDERS").unwrap().leader().unwrap();
@@ -161,13 +161,13 @@ fn nothing_starts_the_clock_while_somebody_steps() {
     // A typed command runs until it is answered.
     player.enter("nats stream info ORDERS");
     settle(&mut player);
-    let (now, printed) = (player.world().now(), player.printed());
+    let (now, printed) = (player.world().now(), player.console_output());
     assert_eq!(printed.last().unwrap().1.state, crate::console::State::Done);
     for _ in 0..100 {
         player.tick(16.0);
     }
     assert_eq!(player.world().now(), now);
-    player.command(PlayerCommand::Play);
+    player.dispatch(PlayerCommand::Play);
     publish(&mut player);
     assert!(player.view_model().playback.playing, "after Play, time passes again");
 }
@@ -178,7 +178,7 @@ fn page_down_steps_after_typing_too() {
     player.enter("nats pub -J orders.new mine");
     player.tick(16.0);
     assert!(player.view_model().playback.playing);
-    player.command(PlayerCommand::NextPart);
+    player.dispatch(PlayerCommand::NextPart);
     settle(&mut player);
     let now = player.world().now();
     for _ in 0..100 {
@@ -194,9 +194,9 @@ fn without_any_worker_or_quorum_a_step_is_still_short() {
     let workers = [1, 2, 3].map(|n| CRASH.at(format!("worker-{n}")));
     for faults in [workers.to_vec(), vec![Input::Fault(faults::partition(&apart, false))]] {
         let mut player = player(work_queue());
-        player.command(PlayerCommand::SeekTime(player.world().now() + Span::secs(4)));
+        player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(4)));
         settle(&mut player);
-        player.command(PlayerCommand::StepForward);
+        player.dispatch(PlayerCommand::StepForward);
         faults.into_iter().for_each(|fault| act(&mut player, fault));
         for _ in 0..6 {
             let before = player.world().now();
@@ -213,11 +213,11 @@ fn three_clicks_lead_to_a_duplicate_after_a_timeout() {
     for (ids, duplicates) in [("no", 1), ("yes", 0)] {
         let mut player = player(one_order());
         let run = |player: &mut Player| {
-            player.command(PlayerCommand::SeekTime(player.world().now() + Span::secs(12)));
+            player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(12)));
             settle(player);
         };
         step(&mut player);
-        player.command(PlayerCommand::AddApp("publisher"));
+        player.dispatch(PlayerCommand::AddApp("publisher"));
         player.enter("app set publisher-1 retries 1");
         player.enter(&format!("app set publisher-1 ids {ids}"));
         run(&mut player);
@@ -237,11 +237,11 @@ fn three_clicks_lead_to_a_duplicate_after_a_timeout() {
 fn a_typed_command_ends_the_wait_for_a_condition() {
     let mut player = player(one_order());
     player.enter("until event redelivered");
-    assert!(matches!(player.playback.mode, Mode::Run(_)));
+    assert!(matches!(player.playback.mode(), Mode::Run(_)));
     player.enter("nats pub -J orders.new mine");
     settle(&mut player);
     assert_eq!(player.view_model().notice, None);
-    let printed = player.printed();
+    let printed = player.console_output();
     assert_eq!(printed.last().unwrap().0.line, "nats pub -J orders.new mine");
 }
 
@@ -250,7 +250,7 @@ fn it_runs_until_a_condition_holds() {
     let mut player = player(one_order());
     let leader = player.world().stream(0, "ORDERS").unwrap().leader().unwrap();
     let name = player.world().name(leader).to_owned();
-    player.command(PlayerCommand::StepForward);
+    player.dispatch(PlayerCommand::StepForward);
     act(&mut player, CRASH.at(name));
     player.enter("until stream us-east/ORDERS leader != none");
     settle(&mut player);
@@ -265,7 +265,7 @@ fn it_runs_until_a_condition_holds() {
     );
     assert_eq!(player.world().now(), now);
     player.enter("until stream ORDERS");
-    let printed = player.printed();
+    let printed = player.console_output();
     let said = &printed.last().unwrap().1;
     assert_eq!(said.state, crate::console::State::Failed, "{said:?}");
 }
@@ -289,10 +289,10 @@ fn time_waits_for_an_answer_by_hand() {
     let (_, receive) = cli.ops().next_back().unwrap();
     let passed = player.world().now().since(receive.started);
     assert!(passed < Span::secs(1), "{passed} of the ack wait have passed");
-    assert_eq!(player.playback.mode, Mode::Rest);
+    assert_eq!(player.playback.mode(), Mode::Paused);
     let received = player.world().now();
     // While one steps, time stops when the answer has arrived.
-    player.command(PlayerCommand::SetReducedMotion(true));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
     player.enter("answer ack");
     assert!(player.world().now().since(received) < Span::secs(5), "before the end of the ack wait");
     assert!(player.world().consumers()[0].pending().is_empty());
@@ -303,10 +303,10 @@ fn time_waits_for_an_answer_by_hand() {
 fn a_watch_prints_the_current_values_at_once() {
     for reduced in [true, false] {
         let mut player = player(config_bucket());
-        player.command(PlayerCommand::SetReducedMotion(reduced));
+        player.dispatch(PlayerCommand::SetReducedMotion(reduced));
         player.enter("nats kv watch config");
         settle(&mut player);
-        let printed = player.printed();
+        let printed = player.console_output();
         let (_, output) = printed.last().unwrap();
         assert_eq!(output.lines.len(), 3, "reduced motion: {reduced}, {output:?}");
     }

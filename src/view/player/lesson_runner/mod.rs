@@ -1,0 +1,413 @@
+//! Runs a lesson on a branch of the timeline. The lesson applies its inputs at the end of its branch, and the
+//! learner's own experiments go on a separate branch.
+//!
+//! The runner keeps the lesson and the timeline in step; it knows nothing of screen time.
+
+mod reference_run;
+
+use std::sync::Arc;
+
+use crate::kernel::{BranchId, Time};
+use crate::lesson::condition::ViewedItem;
+use crate::lesson::link::LessonPlace;
+use crate::lesson::{LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason};
+use crate::view::base::entity::Entity;
+use crate::view::caption::Story;
+use crate::view::events::step_index::Hop;
+use crate::view::lesson_panel::panel;
+use crate::view::model::lesson::LessonView;
+use crate::world::{Input, World};
+
+use super::highlights::{Cursor, Highlights};
+use super::idle::is_idle;
+use super::timeline::Timeline;
+use reference_run::{ReferenceRun, Trial};
+
+/// A lesson that is being played. Undo keeps a copy of it.
+#[derive(Debug, Clone)]
+pub(crate) struct ActiveLesson {
+    play: Playthrough,
+    /// The branch on which it is played.
+    branch: BranchId,
+    /// The last moment it reached, where it continues.
+    head: Cursor,
+    /// True if the learner has acted in its world.
+    learner_acted: bool,
+    /// True if it has just switched from the learner's world to that of the reference run.
+    has_changed_world: bool,
+    /// The length of the lesson's log when the learner last acted in a task.
+    tried: Option<usize>,
+    /// A counter of changes that don't show in the position.
+    version: u64,
+}
+
+/// Runs a lesson; the default one has none, and never waits for anything.
+#[derive(Debug, Default)]
+pub(crate) struct LessonRunner {
+    active: Option<ActiveLesson>,
+    /// The lesson as its author plays it, as far as that is computed.
+    reference: Option<Box<ReferenceRun>>,
+    /// The check whether the lesson still works in the learner's world.
+    trial: Option<Trial>,
+    /// True if the exact sentence behind a lesson's caption is shown.
+    details: bool,
+}
+
+/// Reading.
+impl LessonRunner {
+    /// Creates a runner for a lesson that begins at the cursor.
+    pub(super) fn new(play: Playthrough, timeline: &Timeline) -> Self {
+        let active = ActiveLesson {
+            play,
+            branch: timeline.branch(),
+            head: timeline.cursor(),
+            learner_acted: false,
+            has_changed_world: false,
+            tried: None,
+            version: 0,
+        };
+        Self { active: Some(active), ..Self::default() }
+    }
+
+    /// Returns whether there is a lesson.
+    pub(super) const fn is_active(&self) -> bool {
+        self.active.is_some()
+    }
+
+    /// Returns whether the exact sentence behind a lesson's caption is shown.
+    pub(super) const fn shows_details(&self) -> bool {
+        self.details
+    }
+
+    /// Returns whether a lesson's story is told instead of every hop.
+    pub(super) const fn tells_story(&self) -> bool {
+        self.is_active() && !self.details
+    }
+
+    pub(super) fn playthrough(&self) -> Option<&Playthrough> {
+        self.active.as_ref().map(|active| &active.play)
+    }
+
+    /// Returns the branch on which the lesson is played.
+    pub(super) fn branch(&self) -> Option<BranchId> {
+        self.active.as_ref().map(|active| active.branch)
+    }
+
+    /// Returns the last moment that the lesson reached.
+    pub(super) fn head(&self) -> Option<Cursor> {
+        self.active.as_ref().map(|active| active.head)
+    }
+
+    /// Returns the length of the lesson's log.
+    pub(super) fn log_len(&self) -> usize {
+        self.playthrough().map_or(0, |play| play.log().len())
+    }
+
+    /// Returns the index of the reader's step.
+    pub(super) fn step(&self) -> usize {
+        self.playthrough().map_or(0, Playthrough::step)
+    }
+
+    /// Returns the position at which the current step began.
+    pub(super) fn step_start(&self) -> u64 {
+        self.playthrough().and_then(Playthrough::began).map_or(0, World::position)
+    }
+
+    /// Returns a counter of lesson changes that don't show in the position.
+    pub(super) fn version(&self) -> u64 {
+        let active = self.active.as_ref();
+        active.map_or(0, |active| (active.version << 24) + active.play.log().len() as u64)
+    }
+
+    /// Returns whether the current branch is the lesson's.
+    pub(super) fn is_on_branch(&self, timeline: &Timeline) -> bool {
+        self.branch() == Some(timeline.branch())
+    }
+
+    /// Returns the position at which the current branch left the lesson's, directly or through other
+    /// branches; none on the lesson's own.
+    pub(super) fn left_at(&self, timeline: &Timeline) -> Option<u64> {
+        let (mut at, mut left) = (timeline.branch(), u64::MAX);
+        while Some(at) != self.branch()
+            && let Some((parent, position)) =
+                timeline.history().branches().get(at.0).and_then(|branch| branch.parent)
+        {
+            (at, left) = (parent, left.min(position));
+        }
+        (!self.is_on_branch(timeline)).then_some(left)
+    }
+
+    /// Returns the current place in the lesson, for a link.
+    pub(super) fn place(&self, timeline: &Timeline) -> Option<LessonPlace> {
+        let (play, left) = (self.playthrough()?, self.left_at(timeline));
+        Some(LessonPlace { file: play.lesson().file.to_string(), marks: play.seen(), left })
+    }
+
+    /// Returns what the lesson waits for, if the cursor is at the end of the lesson's branch.
+    pub(super) fn wait_reason(&self, timeline: &Timeline) -> Option<WaitReason> {
+        self.playthrough().filter(|_| self.is_on_branch(timeline))?.waiting()
+    }
+
+    /// Returns whether the lesson waits for the engine: then time must go on.
+    pub(super) fn waits_for_engine(&self, timeline: &Timeline) -> bool {
+        match self.wait_reason(timeline) {
+            Some(WaitReason::Engine) => true,
+            Some(WaitReason::Goal(_)) => self.playthrough().is_some_and(Playthrough::is_doing),
+            _ => false,
+        }
+    }
+
+    /// Returns whether the lesson waits for the learner to read on or to predict: then its time stands
+    /// still.
+    pub(super) fn waits_for_reader(&self, timeline: &Timeline) -> bool {
+        !matches!(self.wait_reason(timeline), None | Some(WaitReason::Engine | WaitReason::Goal(_)))
+    }
+
+    /// Returns whether it waits for the reader, or nothing more happens by itself.
+    pub(super) fn is_idle(&self, timeline: &Timeline) -> bool {
+        self.waits_for_reader(timeline) || is_idle(timeline.world(), timeline.filter())
+    }
+
+    /// Returns the time at which to poll the lesson even if nothing happens before.
+    pub(super) fn wakes_at(&self, timeline: &Timeline) -> Option<Time> {
+        self.playthrough().filter(|_| self.is_on_branch(timeline))?.wakes_at()
+    }
+
+    /// Returns whether a check of the lesson has failed since its log had this length.
+    pub(super) fn has_failed_since(&self, log_len: usize) -> bool {
+        let log = self.playthrough().map_or(&[][..], Playthrough::log);
+        log.iter().skip(log_len).any(|entry| matches!(entry.event, LessonEvent::Failed { .. }))
+    }
+
+    /// Returns whether the lesson's current step is about an event of a hop.
+    pub(super) fn is_about(&self, timeline: &Timeline, hop: Hop) -> bool {
+        let Some(play) = self.playthrough() else { return false };
+        let about = play.lesson().steps.get(play.step()).map(Step::about).unwrap_or_default();
+        let world = timeline.world();
+        let mut events =
+            world.sim().trace().since(hop.first).take_while(|event| event.id < hop.end);
+        events.any(|event| about.iter().any(|query| query.matches(world, event)))
+    }
+
+    /// Returns the last story in the highlights of this step up to this moment.
+    pub(super) fn story<'a>(&self, timeline: &'a Timeline) -> Option<&'a Story> {
+        let here = timeline.world().position();
+        let all = timeline.highlights_since(self.step_start());
+        all.rev().find_map(|(_, highlights)| highlights.story_at(here))
+    }
+
+    /// Returns the highlights that contain this moment, or the last ones before it in this step.
+    pub(super) fn highlights<'a>(&self, timeline: &'a Timeline) -> Option<&'a Highlights> {
+        let here = timeline.world().position();
+        // Those that begin here are still to come, unless their first moment is this one.
+        let is_here = |one: &&Highlights| one.positions().next().is_some_and(|first| first <= here);
+        let all = || timeline.highlights_since(self.step_start()).map(|(_, one)| one);
+        all().rfind(is_here).or_else(|| all().next())
+    }
+
+    /// Returns the lesson panel.
+    pub(super) fn view(&self, timeline: &Timeline) -> Option<Arc<LessonView>> {
+        let active = self.active.as_ref()?;
+        let view = panel(&active.play, timeline.world(), !self.is_on_branch(timeline));
+        let has_tried = active.tried == Some(active.play.log().len());
+        let has_changed_world = active.has_changed_world;
+        Some(Arc::new(LessonView { has_changed_world, has_tried, ..view }))
+    }
+
+    /// Returns a copy of the lesson's state for [`Self::restore`].
+    pub(super) fn snapshot(&self) -> Option<ActiveLesson> {
+        self.active.clone()
+    }
+}
+
+/// The learner's actions.
+impl LessonRunner {
+    pub(super) const fn show_details(&mut self, shown: bool) {
+        self.details = shown;
+    }
+
+    /// Removes the remarks of the panel on what happened last: that a try has failed, or that the world has
+    /// changed.
+    pub(super) fn clear_remarks(&mut self) {
+        if let Some(active) = &mut self.active {
+            active.version += 1;
+            active.has_changed_world = false;
+            active.tried = None;
+        }
+    }
+
+    /// Answers a question, or declines to. Returns false if it is not open.
+    pub(super) fn choose(&mut self, item: usize, choice: Option<usize>) -> bool {
+        self.active.as_mut().is_some_and(|active| active.play.choose(item, choice))
+    }
+
+    /// Makes the next polls do the open task for the learner.
+    pub(super) fn do_task(&mut self) {
+        if let Some(active) = &mut self.active {
+            active.play.do_it();
+        }
+    }
+
+    /// Enters the next step. Returns false if this one is not over yet.
+    pub(super) fn enter_next_step(&mut self, world: &World) -> bool {
+        self.active.as_mut().is_some_and(|active| active.play.next(world).is_some())
+    }
+
+    /// Records that the learner selected something: a task may be about that.
+    pub(super) fn record_selection(&mut self, timeline: &Timeline, entity: &Entity) {
+        let viewed = match entity.clone() {
+            Entity::Server(process) => ViewedItem::Server(process),
+            Entity::App(process) => ViewedItem::App(process),
+            Entity::Stream { cluster, name } => ViewedItem::Stream { cluster, name },
+            Entity::Message { cluster, stream, seq } => {
+                ViewedItem::Message { cluster, stream, seq }
+            }
+            Entity::Consumer { cluster, stream, name } => {
+                ViewedItem::Consumer { cluster, stream, name }
+            }
+            _ => return,
+        };
+        if let Some(active) = self.on_branch(timeline) {
+            active.play.look(viewed);
+        }
+    }
+
+    /// Marks the visible part of the lesson as read.
+    pub(super) fn reveal(&mut self, timeline: &Timeline) {
+        if let Some(active) = self.on_branch(timeline) {
+            active.play.reveal();
+        }
+    }
+
+    /// Records that the learner is about to apply an input. Returns false if that must go on a separate
+    /// branch, because no task is open. `unseen`: what follows this moment was not shown yet.
+    pub(super) fn accept_input(&mut self, timeline: &Timeline, unseen: bool) -> bool {
+        let Some(active) = self.on_branch(timeline) else { return true };
+        let accepted = active.play.lets_act(timeline.world().position(), unseen);
+        if accepted {
+            active.learner_acted = true;
+            active.tried = Some(active.play.log().len());
+        }
+        accepted
+    }
+
+    /// Returns the inputs to apply for a recorded input of an open task. If the lesson would do the same for
+    /// the learner, it does.
+    pub(super) fn replay_task_input(&mut self, input: &Input, world: &World) -> Vec<Input> {
+        let Some(active) = &mut self.active else { return Vec::new() };
+        let mut helped = active.play.clone();
+        if helped.do_it()
+            && let PollResult::Apply(inputs) = helped.poll(world)
+            && inputs.first() == Some(input)
+        {
+            active.play = helped;
+            return inputs;
+        }
+        active.learner_acted = true;
+        vec![input.clone()]
+    }
+
+    fn on_branch(&mut self, timeline: &Timeline) -> Option<&mut ActiveLesson> {
+        self.active.as_mut().filter(|active| active.branch == timeline.branch())
+    }
+}
+
+/// Moving along the timeline.
+impl LessonRunner {
+    /// Lets the lesson see this moment. Returns the inputs to apply before it is polled again; none if it
+    /// waits.
+    pub(super) fn poll(&mut self, timeline: &mut Timeline) -> Option<Vec<Input>> {
+        let active = self.on_branch(timeline)?;
+        let before = active.play.waiting();
+        active.play.follow(timeline.world().position());
+        if !timeline.at_head() || !active.play.is_at_end() {
+            return None;
+        }
+        let reason = match active.play.poll(timeline.world()) {
+            PollResult::Apply(inputs) => return Some(inputs),
+            PollResult::Wait(reason) => reason,
+        };
+        active.head = timeline.cursor();
+        if before != Some(reason) {
+            active.version += 1;
+            // Type in the task's console: the learner may have used another one before.
+            if let Some(client) = active.play.console_client_of_goal() {
+                timeline.set_console_client(client);
+            }
+        }
+        None
+    }
+
+    /// Starts a branch beside the lesson's.
+    pub(super) fn leave(&mut self, timeline: &mut Timeline) {
+        timeline.fork();
+        if let Some(active) = &mut self.active {
+            active.version += 1;
+        }
+    }
+
+    /// Makes a lesson on the branch `from` continue at this moment, on the current branch.
+    pub(super) fn forget_later(&mut self, timeline: &Timeline, from: BranchId) {
+        if let Some(active) = self.active.as_mut().filter(|active| active.branch == from) {
+            active.branch = timeline.branch();
+            active.play.forget_after(timeline.world().position());
+            active.version += 1;
+        }
+    }
+
+    /// Goes to the moment at which the lesson continues. Returns false if the cursor is there already.
+    pub(super) fn go_to_head(&mut self, timeline: &mut Timeline) -> bool {
+        let Some(active) = &mut self.active else { return false };
+        let is_there = active.play.is_at_end() && timeline.at_head();
+        active.play.read_to(active.play.log().len(), active.head.position);
+        if !is_there {
+            timeline.go_to(active.head);
+        }
+        !is_there
+    }
+
+    /// Goes to the end of a step that was entered before. Returns false if there is none.
+    pub(super) fn go_to_step(&mut self, timeline: &mut Timeline, step: usize) -> bool {
+        let Some(active) = &mut self.active else { return false };
+        let Some(entry) = active.play.go_to(step) else { return false };
+        active.play.read_to(active.play.seen(), entry.position);
+        timeline.go_to(cursor_of(&entry));
+        true
+    }
+
+    /// Goes back to a moment at which the reader left the lesson. Returns false if they had read all of it:
+    /// then it continues at its head.
+    pub(super) fn resume_reading(&mut self, timeline: &mut Timeline, left: Cursor) -> bool {
+        let Some(active) = self.active.as_mut().filter(|active| !active.play.is_at_end()) else {
+            return false;
+        };
+        active.play.read_to(active.play.seen(), left.position);
+        timeline.go_to(left);
+        true
+    }
+
+    /// Begins the reader's step again, on a new branch. Returns false if there is none.
+    pub(super) fn restart_step(&mut self, timeline: &mut Timeline) -> bool {
+        let Some(active) = &mut self.active else { return false };
+        let Some(entry) = active.play.restart() else { return false };
+        timeline.go_to(cursor_of(&entry));
+        timeline.fork();
+        active.branch = timeline.branch();
+        true
+    }
+
+    /// Returns to a former state of the lesson.
+    pub(super) fn restore(&mut self, snapshot: ActiveLesson) {
+        // The lesson panel must be drawn again.
+        let version = self.active.as_ref().map_or(0, |active| active.version) + 1;
+        self.active = Some(ActiveLesson { version, ..snapshot });
+        self.trial = None;
+    }
+}
+
+const fn cursor_of(entry: &LogEntry) -> Cursor {
+    Cursor { position: entry.position, at: entry.at }
+}
+
+#[cfg(test)]
+mod tests;

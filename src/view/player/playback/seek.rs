@@ -1,0 +1,221 @@
+//! Jumps of the cursor: to hops, milestones, positions and times, to other branches, and back by undo.
+
+use crate::kernel::{BranchId, LoggedInput, Span, Time};
+use crate::view::events::step_index::Hop;
+use crate::view::player::highlights::Cursor;
+use crate::view::player::lesson_runner::ActiveLesson;
+use crate::world::Input;
+
+use super::run::Goal;
+use super::{Mode, Playback};
+
+/// The longest virtual time a hop looks ahead.
+const HOP_LIMIT: Span = Span::secs(90);
+/// The number of moments that undo remembers.
+const UNDO_DEPTH: usize = 64;
+
+/// A moment that undo can restore.
+#[derive(Debug)]
+pub(super) struct UndoEntry {
+    branch: BranchId,
+    cursor: Cursor,
+    /// The former state of the lesson, if it has taken another branch since.
+    lesson: Option<ActiveLesson>,
+}
+
+impl Playback {
+    /// Returns whether the user goes from step to step: then nothing else starts the clock.
+    pub(crate) const fn is_stepping(&self) -> bool {
+        self.is_stepping
+    }
+
+    pub(crate) const fn start_stepping(&mut self) {
+        self.is_stepping = true;
+    }
+
+    /// Ends stepping. The next step goes on from where the picture is then.
+    pub(crate) const fn stop_stepping(&mut self) {
+        self.is_stepping = false;
+        self.last_action = None;
+    }
+
+    /// Goes to the next hop: at once if `hurry`, else playing.
+    pub(crate) fn hop_forward(&mut self, hurry: bool) {
+        self.start_stepping();
+        if self.lesson.tells_story() && self.step_moment(true) {
+            return;
+        }
+        self.leave_waiting_lesson();
+        // A second press does not wait for the first one's frame to arrive.
+        let hurry = hurry || matches!(self.mode, Mode::Hop | Mode::Run(_));
+        if self.nothing_to_come() {
+            return self.play();
+        }
+        if hurry {
+            return self.run(Goal::Hop, HOP_LIMIT);
+        }
+        self.play();
+        if self.mode == Mode::Play {
+            self.mode = Mode::Hop;
+        }
+    }
+
+    pub(crate) fn hop_back(&mut self) {
+        self.start_stepping();
+        if self.lesson.tells_story() && self.step_moment(false) {
+            return;
+        }
+        let (number, here) = (self.timeline.hop_number(), self.timeline.cursor());
+        let hop = self.timeline.hop();
+        let exactly = hop.is_some_and(|hop| (hop.position, hop.at) == (here.position, here.at));
+        self.seek_hop(if exactly { number.saturating_sub(1) } else { number });
+    }
+
+    /// Goes to the next known milestone; after an action, to its first one. Returns false if there is none.
+    pub(crate) fn seek_next_milestone(&mut self) -> bool {
+        if let Some(action) = self.last_action {
+            self.seek(action);
+        }
+        let next = self.timeline.later_hops().iter().find(|hop| hop.milestone);
+        next.map(|hop| hop.position).inspect(|position| self.seek(*position)).is_some()
+    }
+
+    /// Goes back to the milestone before this moment, or to the beginning; in a lesson, by one hop.
+    pub(crate) fn step_back(&mut self) {
+        if self.lesson.is_active() {
+            return self.hop_back();
+        }
+        self.start_stepping();
+        let here = self.timeline.cursor();
+        let is_before =
+            |hop: &&Hop| hop.milestone && (hop.position, hop.at) < (here.position, here.at);
+        self.seek(self.timeline.hops().iter().rfind(is_before).map_or(0, |hop| hop.position));
+    }
+
+    /// Goes to the hop with this number; 0 is the beginning.
+    fn seek_hop(&mut self, number: usize) {
+        let hop = number.checked_sub(1).and_then(|n| self.timeline.hops().get(n));
+        self.seek(hop.map_or(0, |hop| hop.position));
+    }
+
+    /// Goes to a position of this branch, exactly as it was when it was first reached.
+    pub(crate) fn seek(&mut self, position: u64) {
+        let history = self.timeline.history();
+        let (start, end) = (history.start_position(), history.end_position());
+        let position = position.clamp(start, end);
+        if self.timeline.world().position() == position {
+            // Time may have passed since then; going elsewhere and back undoes that.
+            if position > start {
+                self.timeline.seek(position - 1);
+            } else if end > start {
+                self.timeline.seek(start + 1);
+            }
+        }
+        self.timeline.seek(position);
+        self.after_seek();
+    }
+
+    /// Goes to a position of this branch without any feedback.
+    pub(crate) fn seek_silently(&mut self, position: u64) {
+        self.timeline.seek(position);
+        self.reset_clock();
+    }
+
+    /// Goes to a time of this branch; runs there if it has not been reached yet.
+    pub(crate) fn seek_time(&mut self, at: Time) {
+        let end = self.timeline.history().head().now();
+        if at > end {
+            self.pause();
+            self.seek_silently(u64::MAX);
+            return self.run(Goal::Time(at), at.since(end) + Span(1));
+        }
+        self.timeline.seek_time(at);
+        self.after_seek();
+    }
+
+    /// Goes to a place on the scrubber, 0 to 1.
+    pub(crate) fn seek_fraction(&mut self, fraction: f64) {
+        let fraction = if fraction.is_finite() { fraction.clamp(0.0, 1.0) } else { 0.0 };
+        if fraction >= 1.0 {
+            return self.seek(u64::MAX);
+        }
+        self.seek_hop((fraction * self.timeline.hops().len() as f64).round() as usize);
+    }
+
+    /// Pauses, and shows the moment to which the cursor has jumped.
+    pub(crate) fn after_seek(&mut self) {
+        self.pause();
+        self.reset_clock();
+        self.feedback.clear();
+        match self.timeline.hop() {
+            Some(hop) if hop.position == self.timeline.world().position() => self.show_hop(hop),
+            Some(hop) => self.announce_hop(hop),
+            None => self.feedback.announce("The beginning.".to_owned()),
+        }
+    }
+
+    pub(crate) fn switch_branch(&mut self, branch: BranchId) {
+        if branch != self.timeline.branch() && branch.0 < self.timeline.history().branches().len() {
+            self.push_undo();
+            self.timeline.switch(branch);
+            self.after_seek();
+        }
+    }
+
+    /// Returns to the branch and moment before the last input, fork or switch.
+    pub(crate) fn undo(&mut self) {
+        let Some(entry) = self.undo.pop() else { return };
+        if let Some(lesson) = entry.lesson {
+            self.lesson.restore(lesson);
+        }
+        self.timeline.switch(entry.branch);
+        self.seek(entry.cursor.position);
+        self.timeline.idle_until(entry.cursor.at);
+    }
+
+    pub(crate) fn clear_undo(&mut self) {
+        self.undo.clear();
+    }
+
+    /// Remembers this moment for undo.
+    pub(super) fn push_undo(&mut self) {
+        self.push_undo_to(self.timeline.branch(), self.timeline.cursor(), None);
+    }
+
+    /// Does the same before the lesson takes another branch.
+    pub(crate) fn push_undo_with_lesson(&mut self) {
+        self.push_undo_to(self.timeline.branch(), self.timeline.cursor(), self.lesson.snapshot());
+    }
+
+    pub(super) fn push_undo_to(
+        &mut self,
+        branch: BranchId,
+        cursor: Cursor,
+        lesson: Option<ActiveLesson>,
+    ) {
+        self.undo.push(UndoEntry { branch, cursor, lesson });
+        if self.undo.len() > UNDO_DEPTH {
+            self.undo.remove(0);
+        }
+    }
+
+    /// Returns the moment at which a branch was left last.
+    pub(super) fn left_at(&self, branch: BranchId) -> Option<Cursor> {
+        self.undo.iter().rfind(|entry| entry.branch == branch).map(|entry| entry.cursor)
+    }
+
+    /// Returns the inputs of a talk and the position at which the speaker left it, while something is tried
+    /// out beside it.
+    pub(crate) fn interrupted_talk(&self) -> Option<(&[LoggedInput<Input>], u64)> {
+        let talk = self.timeline.talk().filter(|_| self.timeline.is_off_talk())?;
+        let branch = self.timeline.history().branches().get(talk.0)?;
+        Some((&branch.inputs, self.left_at(talk)?.position))
+    }
+
+    /// Undoes what was tried out beside a talk.
+    pub(crate) fn return_to_talk(&mut self) {
+        while self.timeline.is_off_talk() && !self.undo.is_empty() {
+            self.undo();
+        }
+    }
+}

@@ -1,0 +1,231 @@
+//! Saves a session for a link or a reload of the page, and opens it again.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::kernel::LoggedInput;
+use crate::lesson::link::{LessonPlace, Link, LinkError, SceneRef};
+use crate::lesson::{Lesson, LessonEvent};
+use crate::view::base::entity::Entity;
+use crate::view::model::Busy;
+use crate::view::query::files;
+use crate::world::{Input, TopologyError, World};
+
+use super::Player;
+use super::command::{LessonCommand, PlayerCommand};
+use super::lookahead::Until;
+use super::playback::Playback;
+use super::replay::{SessionReplay, replay, replay_lesson};
+
+/// The number of engine steps per tick while a session is restored.
+const SLICE: u32 = 4_000;
+
+/// The notice if a recorded session does not lead to exactly the same world.
+const OTHER_VERSION: &str = "This session was recorded with another version of the simulator. What you see \
+     may differ from what was shown then.";
+
+/// A session that is being restored.
+#[derive(Debug)]
+pub(super) struct Restore {
+    replay: SessionReplay,
+    link: Link,
+    /// The position to show in the end.
+    shown: u64,
+}
+
+impl Restore {
+    /// Returns how far it has come with this world.
+    pub(super) fn progress(&self, world: &World) -> Busy {
+        let done = Some(self.replay.progress(world.position()));
+        Busy { what: "Restoring your session".to_owned(), done }
+    }
+}
+
+/// The state of a lesson, for a reload of the page.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SavedLesson {
+    /// The step that is shown.
+    step: usize,
+    /// The last step that was entered …
+    furthest: usize,
+    /// … and the number of its finished items.
+    finished: usize,
+    /// The learner's choices, in order; none where they declined to choose.
+    answers: Vec<Option<usize>>,
+    /// The text of a link with the inputs.
+    link: String,
+}
+
+impl Player {
+    /// Returns a link to the current moment. `scene` is the one in which the session began.
+    pub fn link(&self, scene: SceneRef) -> Link {
+        let place = self.playback.lesson().place(self.playback.timeline());
+        Link::new(scene, self.inputs(), self.world()).in_lesson(place)
+    }
+
+    /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
+    /// has an address of its own.
+    pub fn talk_link(&self, scene: SceneRef) -> Option<Link> {
+        let history = self.playback.timeline().history();
+        let link = || Link::new(scene, self.inputs(), history.head());
+        self.playthrough().is_none().then(|| link().from_start(history.start_position()))
+    }
+
+    /// Returns the arguments for [`Self::restore`]: a link to the end of this branch, and the position that
+    /// is shown. Returns none in a lesson (see [`Self::save_lesson`]) and while a session is being restored.
+    pub fn save(&self, scene: SceneRef) -> Option<(Link, u64)> {
+        if self.playthrough().is_some() || self.is_restoring() {
+            return None;
+        }
+        // After a reload, a talk goes on.
+        if let Some((inputs, left)) = self.playback.interrupted_talk() {
+            let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
+            return Some((Link::up_to(scene, inputs, end), left));
+        }
+        let head = self.playback.timeline().history().head();
+        Some((Link::new(scene, self.inputs(), head), self.world().position()))
+    }
+
+    /// Creates a player for a recorded session: applies the inputs at their recorded positions and sets the
+    /// cursor to `position` (or to the end of the session, if that comes first).
+    pub fn replay(world: World, inputs: &[LoggedInput<Input>], position: Option<u64>) -> Self {
+        let mut playback = Playback::new(world);
+        replay(&mut playback, inputs, position);
+        Self::with_playback(playback)
+    }
+
+    /// Creates a player that replays all of a session while it ticks, then shows a position. Each command
+    /// finishes that first; only [`PlayerCommand::Cancel`] ends it. `talk`: see [`super::is_talk`].
+    ///
+    /// # Errors
+    /// If the session's world cannot be made.
+    pub fn restore(link: &Link, shown: u64, talk: bool) -> Result<Self, LinkError> {
+        let mut player = Self::new(link.world()?);
+        player.playback.set_talk(talk);
+        player.report_missing_files(link);
+        let replay = SessionReplay::new(link.inputs(), Some(link.position));
+        player.restore = Some(Restore { replay, link: link.clone(), shown });
+        player.continue_restore();
+        Ok(player)
+    }
+
+    /// Selects a thing of a session that is being restored. It need not exist yet.
+    #[must_use]
+    pub fn with_selection(mut self, selection: Option<Entity>) -> Self {
+        self.view.select(selection);
+        self
+    }
+
+    /// Returns whether it is still restoring a session.
+    pub fn is_restoring(&self) -> bool {
+        self.restore.is_some()
+    }
+
+    /// Replays the next slice of the session that is being restored.
+    pub(super) fn continue_restore(&mut self) {
+        let playback = &mut self.playback;
+        if let Some(ended) = self.restore.take_if(|restore| restore.replay.run(playback, SLICE)) {
+            self.report_other_version(&ended.link);
+            self.playback.seek(ended.shown);
+        }
+    }
+
+    /// Shows a notice if the session that was opened from a link differs from the original.
+    pub fn report_differences(&mut self, link: &Link) {
+        self.report_missing_files(link);
+        self.report_other_version(link);
+    }
+
+    /// Shows a notice that names the user's own files in a session, which a link does not contain.
+    fn report_missing_files(&mut self, link: &Link) {
+        if let Some(notice) = files::missing(link.inputs().iter().map(|logged| &logged.input)) {
+            self.notice = Some(notice);
+        }
+    }
+
+    fn report_other_version(&mut self, link: &Link) {
+        if self.notice.is_none() && !link.is_reproduced_by(self.world()) {
+            self.notice = Some(OTHER_VERSION.to_owned());
+        }
+    }
+
+    /// Creates a player for a session that was shared at a place of a lesson. If the lesson has changed
+    /// since, the session is put on a branch beside it, and the lesson is at its beginning.
+    ///
+    /// # Errors
+    /// If the lesson's world is invalid.
+    pub fn resume(
+        lesson: Arc<Lesson>,
+        place: &LessonPlace,
+        inputs: &[LoggedInput<Input>],
+        position: u64,
+    ) -> Result<Self, TopologyError> {
+        let mut playback = Playback::for_lesson(Arc::clone(&lesson))?;
+        if !replay_lesson(&mut playback, place, &[], inputs, position) {
+            playback = Playback::for_lesson(lesson)?;
+            playback.leave_lesson();
+            replay(&mut playback, inputs, Some(position));
+        }
+        Ok(Self::resumed(playback, position))
+    }
+
+    /// Creates a player that shows the recorded position of a lesson that was replayed.
+    fn resumed(mut playback: Playback, position: u64) -> Self {
+        playback.clear_undo();
+        playback.after_seek();
+        let mut player = Self::with_playback(playback);
+        if player.world().position() > position {
+            // The lesson has done more at that moment: show that from there.
+            player.playback.seek_silently(position);
+            player.look_ahead(Until::LessonWaits, |_| {});
+        }
+        player.after_change();
+        player
+    }
+
+    /// Returns the state of the lesson, for [`Self::reopen`].
+    pub fn save_lesson(&self) -> Option<SavedLesson> {
+        let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());
+        let (current, mut place) = (lesson.playthrough()?, lesson.place(timeline)?);
+        let (mut branch, mut position) = (timeline.branch(), timeline.world().position());
+        // A step that is still being shown begins again.
+        let is_shown = !self.playback.shows_highlights() || place.left.is_some();
+        let before = if is_shown { None } else { current.before_step() };
+        let play = before.as_ref().unwrap_or(current);
+        if place.left.is_none() {
+            // All of the lesson, even if the reader has gone back in it.
+            place.marks = play.log().len();
+            let end = before.as_ref().and_then(|play| Some(play.log().last()?.position));
+            (branch, position) = (lesson.branch()?, end.unwrap_or(lesson.head()?.position));
+        }
+        let inputs = &timeline.history().branches().get(branch.0)?.inputs;
+        // The lesson knows its scene.
+        let link =
+            Link::up_to(SceneRef::default(), inputs, position).in_lesson(Some(place)).encode();
+        let (furthest, finished) = play.place();
+        let answers = play.answers().collect();
+        Some(SavedLesson { step: play.step(), furthest, finished, answers, link })
+    }
+
+    /// Creates a player for a lesson in a saved state; none if that belongs to another lesson. A learner's
+    /// world that cannot be reproduced is replaced by the lesson's own.
+    pub fn reopen(lesson: &Arc<Lesson>, saved: &SavedLesson) -> Option<Self> {
+        let link = Link::decode(&saved.link).ok()?;
+        let place = link.lesson.as_ref().filter(|place| place.file == *lesson.file)?;
+        let mut playback = Playback::for_lesson(Arc::clone(lesson)).ok()?;
+        let (inputs, position) = (link.inputs(), link.position);
+        let mut player = if replay_lesson(&mut playback, place, &saved.answers, &inputs, position) {
+            Self::resumed(playback, position)
+        } else {
+            let last = saved.finished.checked_sub(1);
+            let event = last.map_or(LessonEvent::Entered(saved.furthest), LessonEvent::Passed);
+            Self::for_lesson_after(Arc::clone(lesson), saved.furthest, &event).ok()?
+        };
+        let is_on_branch = player.playback.lesson().is_on_branch(player.playback.timeline());
+        if is_on_branch && saved.step < saved.furthest {
+            player.dispatch(PlayerCommand::Lesson(LessonCommand::GoTo(saved.step)));
+        }
+        Some(player)
+    }
+}

@@ -1,0 +1,14 @@
+//! The player from end to end: commands in, view models out. The tests of its parts are beside those.
+
+mod apps;
+mod labels;
+mod lessons;
+mod reload;
+mod restore;
+mod sandbox;
+mod steps;
+mod tracing;
+
+use super::*;
+use crate::kernel::Span;
+use crate::world::Input;
