@@ -21,7 +21,7 @@ const LONGEST: usize = 2_000;
 
 /// A selected thing in its world.
 #[derive(Clone, Copy)]
-pub(crate) struct Selected<'a> {
+pub(crate) struct Selection<'a> {
     world: &'a World,
     entity: &'a Entity,
     /// The client that runs the line.
@@ -30,7 +30,7 @@ pub(crate) struct Selected<'a> {
     other: Option<&'a Entity>,
 }
 
-impl<'a> Selected<'a> {
+impl<'a> Selection<'a> {
     pub(crate) fn new(world: &'a World, entity: &'a Entity, console_client: &'a str) -> Self {
         Self { world, entity, console_client, other: None }
     }
@@ -194,7 +194,7 @@ impl<'a> Selected<'a> {
         all.find(|object| object.meta.seq == *seq || object.chunks.contains(seq))
     }
 
-    /// Returns the last message that the typist has received and not answered.
+    /// Returns the last message that the console's client has received and not answered.
     fn received(&self) -> Option<Unanswered> {
         let client = self.world.client(self.world.process(self.console_client)?)?;
         let mut open = client.unanswered().into_iter().rev();
@@ -272,7 +272,7 @@ impl<'a> Selected<'a> {
         Some(origin(self.world, plain.cluster, plain.name))
     }
 
-    /// Returns the domain to name in a line, if the typist is in another one.
+    /// Returns the domain to name in a line, if the console's client is in another one.
     pub(crate) fn far_domain(&self) -> Option<String> {
         let console_client = self
             .world

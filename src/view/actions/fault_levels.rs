@@ -9,7 +9,7 @@ use crate::view::base::entity::Entity;
 use crate::view::base::format::brief;
 use crate::view::model::{ActionKind, FaultLevel, FaultLevels};
 
-/// Returns the dials of a thing.
+/// Returns the adjustable faults of a thing.
 pub(crate) fn levels(world: &World, entity: &Entity) -> Vec<FaultLevels> {
     let Entity::Server(id) = entity else { return Vec::new() };
     let Some(server) = world.server(*id) else { return Vec::new() };

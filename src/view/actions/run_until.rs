@@ -18,7 +18,7 @@ pub struct Suggestion {
 
 /// The things that have conditions of their own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum On {
+enum AppliesTo {
     /// A stream.
     Stream,
     /// A mirror, or a stream with sources.
@@ -38,29 +38,29 @@ enum On {
 }
 
 /// The conditions: `{}` is the name of the thing, in words and as conditions write it.
-const CONDITIONS: [(On, &str, &str); 22] = [
-    (On::Copy, "{} is in step", "stream {} follows > 0 and behind == 0"),
-    (On::Stream, "{} has a leader", "stream {} leader != none"),
-    (On::Stream, "{} has no leader", "stream {} leader == none"),
-    (On::Stream, "{} stores a message", "event stored {}"),
-    (On::Stream, "{} rejects a message", "event rejected {}"),
-    (On::Stream, "{} removes a message", "event removed {}"),
-    (On::Queue, "a task is redelivered", "event redelivered {}"),
-    (On::Queue, "a task is given up", "event gave-up {}"),
-    (On::Consumer, "every task is done", "consumer {} pending == 0 and ack-pending == 0"),
-    (On::Server, "{} leads a stream", "event elected {}"),
-    (On::Server, "{} is up", "server {} state == up"),
-    (On::Server, "{} is down", "server {} state == down"),
-    (On::Worker, "{} gets a task", "event took {}"),
-    (On::Worker, "{} finishes a task", "event finished {}"),
-    (On::Worker, "{} gets a task again", "event took {} again"),
-    (On::Worker, "a task is redelivered", "event redelivered"),
-    (On::App, "{} gets an ack", "event published {}"),
-    (On::App, "{} gives up", "event timed-out {}"),
-    (On::App, "{} loses its connection", "event disconnected {}"),
-    (On::World, "a message is stored", "event stored"),
-    (On::World, "a leader is elected", "event elected"),
-    (On::World, "a task is redelivered", "event redelivered"),
+const CONDITIONS: [(AppliesTo, &str, &str); 22] = [
+    (AppliesTo::Copy, "{} is in step", "stream {} follows > 0 and behind == 0"),
+    (AppliesTo::Stream, "{} has a leader", "stream {} leader != none"),
+    (AppliesTo::Stream, "{} has no leader", "stream {} leader == none"),
+    (AppliesTo::Stream, "{} stores a message", "event stored {}"),
+    (AppliesTo::Stream, "{} rejects a message", "event rejected {}"),
+    (AppliesTo::Stream, "{} removes a message", "event removed {}"),
+    (AppliesTo::Queue, "a task is redelivered", "event redelivered {}"),
+    (AppliesTo::Queue, "a task is given up", "event gave-up {}"),
+    (AppliesTo::Consumer, "every task is done", "consumer {} pending == 0 and ack-pending == 0"),
+    (AppliesTo::Server, "{} leads a stream", "event elected {}"),
+    (AppliesTo::Server, "{} is up", "server {} state == up"),
+    (AppliesTo::Server, "{} is down", "server {} state == down"),
+    (AppliesTo::Worker, "{} gets a task", "event took {}"),
+    (AppliesTo::Worker, "{} finishes a task", "event finished {}"),
+    (AppliesTo::Worker, "{} gets a task again", "event took {} again"),
+    (AppliesTo::Worker, "a task is redelivered", "event redelivered"),
+    (AppliesTo::App, "{} gets an ack", "event published {}"),
+    (AppliesTo::App, "{} gives up", "event timed-out {}"),
+    (AppliesTo::App, "{} loses its connection", "event disconnected {}"),
+    (AppliesTo::World, "a message is stored", "event stored"),
+    (AppliesTo::World, "a leader is elected", "event elected"),
+    (AppliesTo::World, "a task is redelivered", "event redelivered"),
 ];
 
 /// Returns the conditions for a thing, or for the world if none is selected. Those that hold already are left
@@ -72,7 +72,7 @@ pub fn suggestions(world: &World, selection: Option<&Entity>) -> Vec<Suggestion>
     for (on, label, condition) in CONDITIONS.iter().filter(|(on, ..)| kinds.contains(on)) {
         // An event names a consumer and its stream by separate words.
         let name = match name.rsplit_once('/') {
-            Some((stream, consumer)) if *on == On::Queue && stream.contains('/') => {
+            Some((stream, consumer)) if *on == AppliesTo::Queue && stream.contains('/') => {
                 &format!("{stream} {consumer}")
             }
             _ => &name,
@@ -87,11 +87,11 @@ pub fn suggestions(world: &World, selection: Option<&Entity>) -> Vec<Suggestion>
 }
 
 /// Returns the kinds of a thing, its short name, and its name in conditions.
-fn subject(world: &World, selection: Option<&Entity>) -> (Vec<On>, String, String) {
+fn subject(world: &World, selection: Option<&Entity>) -> (Vec<AppliesTo>, String, String) {
     let cluster = |n: usize| {
         world.topology().clusters.get(n).map_or_else(String::new, |found| found.name.clone())
     };
-    let whole = || (vec![On::World], String::new(), String::new());
+    let whole = || (vec![AppliesTo::World], String::new(), String::new());
     match selection {
         Some(
             Entity::Stream { cluster: at, name: stream }
@@ -102,18 +102,18 @@ fn subject(world: &World, selection: Option<&Entity>) -> (Vec<On>, String, Strin
             let config = view.and_then(|view| view.config());
             let copies = config.is_some_and(|c| c.mirror.is_some() || !c.sources.is_empty());
             let read = world.consumers_of(*at, stream).iter().any(|reader| !reader.is_hidden());
-            let mut kinds = vec![On::Stream];
+            let mut kinds = vec![AppliesTo::Stream];
             if copies {
-                kinds.push(On::Copy);
+                kinds.push(AppliesTo::Copy);
             }
             if read {
-                kinds.push(On::Queue);
+                kinds.push(AppliesTo::Queue);
             }
             (kinds, stream.to_string(), format!("{}/{stream}", cluster(*at)))
         }
         Some(Entity::Consumer { cluster: at, stream, name }) => {
             let full = format!("{}/{stream}/{name}", cluster(*at));
-            (vec![On::Consumer, On::Queue], name.to_string(), full)
+            (vec![AppliesTo::Consumer, AppliesTo::Queue], name.to_string(), full)
         }
         // One that is down does nothing.
         Some(Entity::App(id) | Entity::Server(id))
@@ -122,13 +122,13 @@ fn subject(world: &World, selection: Option<&Entity>) -> (Vec<On>, String, Strin
             whole()
         }
         Some(Entity::Server(id)) => {
-            (vec![On::Server], world.short_name(*id).to_owned(), world.name(*id).to_owned())
+            (vec![AppliesTo::Server], world.short_name(*id).to_owned(), world.name(*id).to_owned())
         }
         Some(Entity::App(id)) => {
             let program = world.client(*id).and_then(|client| client.program());
             let kind = match program.map(|program| program.behaviour().kind()) {
-                Some("worker") => On::Worker,
-                _ => On::App,
+                Some("worker") => AppliesTo::Worker,
+                _ => AppliesTo::App,
             };
             (vec![kind], world.name(*id).to_owned(), world.name(*id).to_owned())
         }
@@ -146,9 +146,9 @@ mod tests {
     fn every_condition_can_be_typed() {
         for (on, label, condition) in CONDITIONS {
             let name = match on {
-                On::Consumer => "us-east/TASKS/workers",
-                On::Server => "us-east/n1",
-                On::App | On::Worker => "worker-1",
+                AppliesTo::Consumer => "us-east/TASKS/workers",
+                AppliesTo::Server => "us-east/n1",
+                AppliesTo::App | AppliesTo::Worker => "worker-1",
                 _ => "us-east/TASKS",
             };
             assert!(!label.ends_with('.'));

@@ -7,7 +7,7 @@ use crate::console::{Form, facts};
 use crate::world::World;
 use crate::world::bucket::{Kind, Place};
 
-use super::arguments::Selected;
+use super::arguments::Selection;
 use crate::view::base::entity::Entity;
 
 #[cfg(test)]
@@ -15,7 +15,7 @@ mod tests;
 
 /// A kind of thing that offers actions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum On {
+pub enum AppliesTo {
     /// A place for something new: a cluster.
     Place,
     /// A server.
@@ -44,14 +44,14 @@ pub enum On {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MenuAction {
     /// The kind of thing.
-    pub on: On,
+    pub on: AppliesTo,
     /// The text of the button. It may have holes, and is offered only if all of them have a value.
     pub label: &'static str,
     /// The line that does it.
     pub line: &'static str,
 }
 
-const fn action(on: On, label: &'static str, line: &'static str) -> MenuAction {
+const fn action(on: AppliesTo, label: &'static str, line: &'static str) -> MenuAction {
     MenuAction { on, label, line }
 }
 
@@ -66,179 +66,181 @@ const SOURCE: &str = "stream add ?{copy} --source.stream={stream} --source.domai
 /// All actions, the most usual ones of a kind first.
 pub const ACTIONS: &[MenuAction] = &[
     action(
-        On::Place,
+        AppliesTo::Place,
         "Create stream",
         "stream add ?{new:EVENTS} --subjects=?{new:events}.> --retention=? --max-msgs=? --max-age=? \
          --storage=? --replicas=?{replicas} --defaults",
     ),
     action(
-        On::Place,
+        AppliesTo::Place,
         "Create bucket",
         "kv add ?{new:settings} --history=?5 --ttl=? --replicas=?{replicas} --storage=?",
     ),
     action(
-        On::Place,
+        AppliesTo::Place,
         "Create object store",
         "object add ?{new:files} --ttl=? --max-bucket-size=? --replicas=?{replicas}",
     ),
-    action(On::Place, "Publish", PUBLISH),
-    action(On::Place, "Start with new clusters", "topology hub ?3,1,1"),
-    action(On::Server, "Show details", "server info {server}"),
+    action(AppliesTo::Place, "Publish", PUBLISH),
+    action(AppliesTo::Place, "Start with new clusters", "topology hub ?3,1,1"),
+    action(AppliesTo::Server, "Show details", "server info {server}"),
     // The answers come after it, so that a second click does not answer.
-    action(On::Consumer, "Receive a message", "consumer next {stream} {consumer} --no-ack"),
+    action(AppliesTo::Consumer, "Receive a message", "consumer next {stream} {consumer} --no-ack"),
     action(
-        On::Received,
+        AppliesTo::Received,
         "Ack message {received}",
         "answer ack {received} --stream={from} --consumer={by}",
     ),
     action(
-        On::Received,
+        AppliesTo::Received,
         "NAK message {received}",
         "answer nak {received} --stream={from} --consumer={by} --delay=?5s",
     ),
     action(
-        On::Received,
+        AppliesTo::Received,
         "Message {received} in progress",
         "answer progress {received} --stream={from} --consumer={by}",
     ),
     action(
-        On::Received,
+        AppliesTo::Received,
         "Term message {received}",
         "answer term {received} --stream={from} --consumer={by} --reason=?",
     ),
-    action(On::Stream, "Publish", PUBLISH),
+    action(AppliesTo::Stream, "Publish", PUBLISH),
     action(
-        On::Stream,
+        AppliesTo::Stream,
         "Create consumer",
         "consumer add {stream} ?{new:workers} --filter=? --wait=?30s --max-deliver=? --max-pending=? --ack=? \
          --deliver=? --defaults",
     ),
-    action(On::Stream, "Mirror", MIRROR),
-    action(On::Stream, "Use as source", SOURCE),
+    action(AppliesTo::Stream, "Mirror", MIRROR),
+    action(AppliesTo::Stream, "Use as source", SOURCE),
     action(
-        On::Stream,
+        AppliesTo::Stream,
         "Add source{others}",
         "stream edit {stream} --source={=sources} --source.stream=?{other} --source.filter=? \
          --source.transform=? --force",
     ),
     action(
-        On::Stream,
+        AppliesTo::Stream,
         "Edit",
         "stream edit {stream} --subjects=?{=subjects} --max-msgs=?{=max_msgs} --max-age=?{=max_age} \
          --max-bytes=?{=max_bytes} --max-msgs-per-subject=?{=max_msgs_per_subject} --discard=?{=discard} \
          --dupe-window=?{=duplicate_window} --replicas=?{=num_replicas} --force",
     ),
-    action(On::Stream, "Read messages", "stream view {stream}"),
-    action(On::Stream, "Add worker", "app add worker --stream={stream} --cluster={cluster}"),
-    action(On::Stream, "New leader", "stream cluster step-down {stream}"),
-    action(On::Stream, "Purge", "stream purge {stream} --subject=? --keep=? --force"),
-    action(On::Stream, "Delete stream", "stream rm {stream} --force"),
-    action(On::Message, "Read again", "stream get {stream} {seq}"),
+    action(AppliesTo::Stream, "Read messages", "stream view {stream}"),
+    action(AppliesTo::Stream, "Add worker", "app add worker --stream={stream} --cluster={cluster}"),
+    action(AppliesTo::Stream, "New leader", "stream cluster step-down {stream}"),
+    action(AppliesTo::Stream, "Purge", "stream purge {stream} --subject=? --keep=? --force"),
+    action(AppliesTo::Stream, "Delete stream", "stream rm {stream} --force"),
+    action(AppliesTo::Message, "Read again", "stream get {stream} {seq}"),
     action(
-        On::Message,
+        AppliesTo::Message,
         "Publish again",
         "pub ?{subject} ?{text} --header.Nats-Msg-Id=? --header=? --jetstream",
     ),
     action(
-        On::Consumer,
+        AppliesTo::Consumer,
         "Edit",
         "consumer edit {stream} {consumer} --wait=?{=ack_wait} --max-deliver=?{=max_deliver} \
          --max-pending=?{=max_ack_pending} --force",
     ),
     action(
-        On::Consumer,
+        AppliesTo::Consumer,
         "Add worker",
         "app add worker --stream={stream} --cluster={cluster} --set=consumer={consumer}",
     ),
-    action(On::Consumer, "Pause{active}", "consumer pause {stream} {consumer} ?1m --force"),
-    action(On::Consumer, "Resume{paused}", "consumer resume {stream} {consumer} --force"),
-    action(On::Consumer, "Delete consumer", "consumer rm {stream} {consumer} --force"),
-    action(On::Bucket, "Put", "kv put {bucket} ?db.host ?db-1"),
-    action(On::Bucket, "Watch", "kv watch {bucket}"),
-    action(On::Bucket, "List keys", "kv ls {bucket} --display-value"),
+    action(AppliesTo::Consumer, "Pause{active}", "consumer pause {stream} {consumer} ?1m --force"),
+    action(AppliesTo::Consumer, "Resume{paused}", "consumer resume {stream} {consumer} --force"),
+    action(AppliesTo::Consumer, "Delete consumer", "consumer rm {stream} {consumer} --force"),
+    action(AppliesTo::Bucket, "Put", "kv put {bucket} ?db.host ?db-1"),
+    action(AppliesTo::Bucket, "Watch", "kv watch {bucket}"),
+    action(AppliesTo::Bucket, "List keys", "kv ls {bucket} --display-value"),
     action(
-        On::Bucket,
+        AppliesTo::Bucket,
         "Edit",
         "kv edit {bucket} --history=?{=max_msgs_per_subject} --ttl=?{=max_age} --replicas=?{=num_replicas}",
     ),
     action(
-        On::Bucket,
+        AppliesTo::Bucket,
         "Mirror",
         "kv add ?{copy} --mirror={bucket} --mirror-domain={domain} --js-domain=?{elsewhere} \
          --replicas=?{copies}",
     ),
-    action(On::Bucket, "Compact", "kv compact {bucket} --force"),
-    action(On::Bucket, "Delete bucket", "kv del {bucket} --force"),
-    action(On::Key, "Put", "kv put {bucket} {key} ?{next}"),
-    action(On::Key, "Update", "kv update {bucket} {key} ?{next} ?{seq}"),
-    action(On::Key, "Delete", "kv del {bucket} {key} --force"),
-    action(On::Key, "Purge", "kv purge {bucket} {key} --force"),
-    action(On::Key, "Revert to {old}", "kv revert {bucket} {key} {old} --force"),
-    action(On::Key, "Get", "kv get {bucket} {key}"),
-    action(On::Key, "Get revision {old}", "kv get {bucket} {key} --revision={old}"),
-    action(On::Key, "History", "kv history {bucket} {key}"),
-    action(On::Key, "Watch", "kv watch {bucket} {key}"),
+    action(AppliesTo::Bucket, "Compact", "kv compact {bucket} --force"),
+    action(AppliesTo::Bucket, "Delete bucket", "kv del {bucket} --force"),
+    action(AppliesTo::Key, "Put", "kv put {bucket} {key} ?{next}"),
+    action(AppliesTo::Key, "Update", "kv update {bucket} {key} ?{next} ?{seq}"),
+    action(AppliesTo::Key, "Delete", "kv del {bucket} {key} --force"),
+    action(AppliesTo::Key, "Purge", "kv purge {bucket} {key} --force"),
+    action(AppliesTo::Key, "Revert to {old}", "kv revert {bucket} {key} {old} --force"),
+    action(AppliesTo::Key, "Get", "kv get {bucket} {key}"),
+    action(AppliesTo::Key, "Get revision {old}", "kv get {bucket} {key} --revision={old}"),
+    action(AppliesTo::Key, "History", "kv history {bucket} {key}"),
+    action(AppliesTo::Key, "Watch", "kv watch {bucket} {key}"),
     action(
-        On::Store,
+        AppliesTo::Store,
         "Put object",
         "object put {store} --name=?{new:model}.bin --size=?512KB --description=? --header=?",
     ),
-    action(On::Store, "List objects", "object ls {store}"),
-    action(On::Store, "Watch", "object watch {store}"),
-    action(On::Store, "Seal", "object seal {store} --force"),
-    action(On::Store, "Delete store", "object del {store} --force"),
-    action(On::Object, "Get", "object get {store} {object}"),
-    action(On::Object, "Show details", "object info {store} {object}"),
+    action(AppliesTo::Store, "List objects", "object ls {store}"),
+    action(AppliesTo::Store, "Watch", "object watch {store}"),
+    action(AppliesTo::Store, "Seal", "object seal {store} --force"),
+    action(AppliesTo::Store, "Delete store", "object del {store} --force"),
+    action(AppliesTo::Object, "Get", "object get {store} {object}"),
+    action(AppliesTo::Object, "Show details", "object info {store} {object}"),
     // The command replaces both.
     action(
-        On::Object,
+        AppliesTo::Object,
         "Describe",
         "object meta {store} {object} --description=?{description} --header=?{headers}",
     ),
-    action(On::Object, "Rename", "object rename {store} {object} ?{object}"),
-    action(On::Object, "Link to it", "object link {store} ?latest {store} {object}"),
-    action(On::Object, "Delete", "object del {store} {object} --force"),
+    action(AppliesTo::Object, "Rename", "object rename {store} {object} ?{object}"),
+    action(AppliesTo::Object, "Link to it", "object link {store} ?latest {store} {object}"),
+    action(AppliesTo::Object, "Delete", "object del {store} {object} --force"),
     action(
-        On::App,
+        AppliesTo::App,
         "Publish…",
         "pub ?{subject} ?{text} --header.Nats-Msg-Id=? --header=? --count=? --jetstream=? --as={app}",
     ),
-    action(On::App, "Subscribe", "sub ?{subject} --queue=? --count=? --as={app}"),
-    action(On::App, "Request", "request ?{subject} ?{text} --as={app}"),
+    action(AppliesTo::App, "Subscribe", "sub ?{subject} --queue=? --count=? --as={app}"),
+    action(AppliesTo::App, "Request", "request ?{subject} ?{text} --as={app}"),
 ];
 
 const PUBLISH: &str =
     "pub ?{subject} ?{text} --header.Nats-Msg-Id=? --header=? --count=? --jetstream";
 
 /// Returns the kinds of a thing. All holes in the lines of a kind have a value.
-fn kinds(world: &World, entity: &Entity) -> &'static [On] {
+fn kinds(world: &World, entity: &Entity) -> &'static [AppliesTo] {
     match entity {
-        Entity::Cluster(_) => &[On::Place],
-        Entity::Server(_) => &[On::Server],
-        Entity::App(_) => &[On::Received, On::App],
+        Entity::Cluster(_) => &[AppliesTo::Place],
+        Entity::Server(_) => &[AppliesTo::Server],
+        Entity::App(_) => &[AppliesTo::Received, AppliesTo::App],
         Entity::Consumer { cluster, stream, name }
             if world.consumer(*cluster, stream, name).is_some() =>
         {
-            &[On::Received, On::Consumer]
+            &[AppliesTo::Received, AppliesTo::Consumer]
         }
         Entity::Stream { cluster, name } => {
             let view = world.stream(*cluster, name);
             match view.as_ref().and_then(|view| Kind::of(view.config()?)) {
-                Some(Kind::Bucket(_)) => &[On::Bucket],
-                Some(Kind::Store(_)) => &[On::Store],
-                None if view.is_some() => &[On::Stream],
+                Some(Kind::Bucket(_)) => &[AppliesTo::Bucket],
+                Some(Kind::Store(_)) => &[AppliesTo::Store],
+                None if view.is_some() => &[AppliesTo::Stream],
                 None => &[],
             }
         }
         Entity::Message { stream, .. } => {
-            let selected = Selected::new(world, entity, "");
+            let selected = Selection::new(world, entity, "");
             let Some(subject) = selected.subject() else { return &[] };
             // A plain stream may have copies of a bucket's messages.
             match Place::of(&subject).filter(|_| Kind::of_name(stream).is_some()) {
-                Some(Place::Key { .. }) => &[On::Key],
-                Some(Place::Meta { .. }) => &[On::Object],
-                Some(Place::Chunk { .. }) if selected.value("object").is_some() => &[On::Object],
-                _ => &[On::Received, On::Message],
+                Some(Place::Key { .. }) => &[AppliesTo::Key],
+                Some(Place::Meta { .. }) => &[AppliesTo::Object],
+                Some(Place::Chunk { .. }) if selected.value("object").is_some() => {
+                    &[AppliesTo::Object]
+                }
+                _ => &[AppliesTo::Received, AppliesTo::Message],
             }
         }
         _ => &[],
@@ -251,7 +253,7 @@ pub fn menu_actions(
     entity: &Entity,
     console_client: &str,
 ) -> Vec<(String, MenuAction)> {
-    let selected = Selected::new(world, entity, console_client);
+    let selected = Selection::new(world, entity, console_client);
     let kinds = kinds(world, entity);
     let mut menu_actions = Vec::new();
     for action in ACTIONS.iter().filter(|action| kinds.contains(&action.on)) {
@@ -270,7 +272,7 @@ pub fn form(
     other: Option<&Entity>,
     console_client: &str,
 ) -> Option<Form> {
-    let selected = Selected::new(world, entity, console_client).beside(other);
+    let selected = Selection::new(world, entity, console_client).beside(other);
     let label = selected.filled(action.label)?;
     let title = match selected.name() {
         Some(name) => format!("{label} · {name}"),

@@ -1,6 +1,5 @@
 //! Numbers, times and bytes in readable form.
 
-use std::fmt::{self, Display};
 use std::str::Utf8Error;
 
 use crate::kernel::{LinkSpec, Span, Time};
@@ -79,37 +78,16 @@ pub fn size(bytes: u64) -> String {
     format!("{bytes} B")
 }
 
-/// A fraction that is written with a limited number of decimals: `12.5`, `-3`.
-///
-/// The standard library writes fractions of any length, and takes 6 kB of the page's module for it.
-#[derive(Debug, Clone, Copy)]
-pub struct Rounded(f64, u32);
-
 /// Returns a coordinate or a length in a picture, rounded to a tenth.
-pub fn px(value: f64) -> Rounded {
-    Rounded(value, 1)
+pub fn px(value: f64) -> f64 {
+    rounded(value, 1)
 }
 
-/// Returns a fraction, rounded to at most this number of decimals.
-pub fn rounded(value: f64, decimals: u32) -> Rounded {
-    Rounded(value, decimals)
-}
-
-impl Display for Rounded {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let unit = 10_u64.pow(self.1);
-        // A value beyond the type's limits becomes its limit.
-        let parts = (self.0.abs() * unit as f64).round() as u64;
-        let sign = if self.0 < 0.0 && parts > 0 { "-" } else { "" };
-        let (whole, mut rest, mut digits) = (parts / unit, parts % unit, self.1 as usize);
-        if rest == 0 {
-            return write!(f, "{sign}{whole}");
-        }
-        while rest.is_multiple_of(10) {
-            (rest, digits) = (rest / 10, digits - 1);
-        }
-        write!(f, "{sign}{whole}.{rest:0digits$}")
-    }
+/// Returns a number rounded to at most this many decimals, for SVG and CSS: never `-0`, `NaN` or `inf`.
+pub fn rounded(value: f64, decimals: i32) -> f64 {
+    let unit = 10_f64.powi(decimals);
+    let rounded = (value * unit).round() / unit;
+    if rounded.is_normal() { rounded } else { 0.0 }
 }
 
 /// Returns a count and its noun: `1 message`, `3 messages`, `2 retries`.
@@ -236,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn times_are_written_as_on_the_transport() {
+    fn times_are_written_as_on_the_playback_bar() {
         assert_eq!(clock(Time(4_312_084_000)), ("00:04.312".into(), ".084".into()));
         assert_eq!(clock(Time(3_661_000_000_000)).0, "1:01:01.000");
         assert_eq!(seconds(Time(4_312_084_000), false), "4.312 s");

@@ -17,7 +17,7 @@ pub struct Names<'a> {
 
 /// The owner of a Raft group.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum GroupOf {
+pub enum GroupOwner {
     /// The meta group: the streams and consumers of a cluster.
     Meta,
     /// A stream.
@@ -135,21 +135,21 @@ impl<'a> Names<'a> {
     }
 
     /// Returns the owner of a Raft group.
-    pub fn group(&self, group: &str, member: ProcId) -> GroupOf {
+    pub fn group(&self, group: &str, member: ProcId) -> GroupOwner {
         if group == META {
-            return GroupOf::Meta;
+            return GroupOwner::Meta;
         }
         let cluster = self.world.cluster_of(member);
         let is = |of: usize, name: Option<&Arc<str>>| {
             Some(of) == cluster && name.is_some_and(|name| **name == *group)
         };
         if let Some(s) = self.world.streams().into_iter().find(|s| is(s.cluster, s.group)) {
-            return GroupOf::Stream { cluster: s.cluster, name: Arc::clone(s.name) };
+            return GroupOwner::Stream { cluster: s.cluster, name: Arc::clone(s.name) };
         }
         let mut consumers = self.world.consumers().into_iter();
-        consumers.find(|c| is(c.cluster, c.group)).map_or(GroupOf::Gone, |c| {
+        consumers.find(|c| is(c.cluster, c.group)).map_or(GroupOwner::Gone, |c| {
             let (stream, name) = (Arc::clone(c.stream), Arc::clone(c.name));
-            GroupOf::Consumer { cluster: c.cluster, stream, name }
+            GroupOwner::Consumer { cluster: c.cluster, stream, name }
         })
     }
 

@@ -8,7 +8,7 @@ pub enum Token {
     Bg,
     /// Panels on the page.
     Panel,
-    /// Quieter panels: side bars, the transport.
+    /// Quieter panels: side bars, the playback bar.
     Panel2,
     /// Movable things and buttons: servers, apps.
     Raise,
@@ -51,7 +51,7 @@ pub const TINTS: u8 = 6;
 
 /// The contrast that a token needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Duty {
+pub enum MinContrast {
     /// A background: it lies under everything else.
     Surface,
     /// Decoration without a meaning.
@@ -95,33 +95,33 @@ impl Token {
     ];
 
     /// Returns name, duty, and the colour in the dark and the light theme as `0xRRGGBB`.
-    const fn row(self) -> (&'static str, Duty, u32, u32) {
+    const fn row(self) -> (&'static str, MinContrast, u32, u32) {
         match self {
-            Self::Bg => ("--bg", Duty::Surface, 0x0a_0f1c, 0xf4_f6fb),
-            Self::Panel => ("--panel", Duty::Surface, 0x11_1930, 0xff_ffff),
-            Self::Panel2 => ("--panel2", Duty::Surface, 0x0e_1528, 0xfa_fbfe),
-            Self::Raise => ("--raise", Duty::Surface, 0x18_223d, 0xee_f2fb),
-            Self::Grid => ("--grid", Duty::Decoration, 0x13_1c34, 0xe9_eef8),
-            Self::Line => ("--line", Duty::Decoration, 0x23_3054, 0xdd_e4f2),
-            Self::Line2 => ("--line2", Duty::Decoration, 0x2f_3f6b, 0xc3_cee5),
-            Self::Edge => ("--edge", Duty::Mark, 0x68_7bb0, 0x71_81a6),
-            Self::Text => ("--text", Duty::Text, 0xe8_eeff, 0x13_1b30),
-            Self::Muted => ("--muted", Duty::Text, 0x9f_aed2, 0x4d_5c82),
-            Self::Faint => ("--faint", Duty::Text, 0x82_93bf, 0x5c_6b92),
-            Self::Publish => ("--publish", Duty::Text, 0x5a_a9ff, 0x15_62c9),
-            Self::Ack => ("--ack", Duty::Text, 0x3d_dc97, 0x07_734a),
-            Self::Replicate => ("--replicate", Duty::Text, 0xb4_8cff, 0x74_3fd0),
-            Self::Deliver => ("--deliver", Duty::Text, 0xff_c857, 0x8a_5700),
-            Self::Mirror => ("--mirror", Duty::Text, 0xff_8fb1, 0xc2_275a),
-            Self::Control => ("--control", Duty::Text, 0x8f_a3c7, 0x52_6287),
-            Self::Fault => ("--fault", Duty::Text, 0xff_6b6b, 0xc6_2424),
-            Self::OnMark => ("--on-mark", Duty::OnMark, 0x06_0c18, 0xff_ffff),
-            Self::Tint(0) => ("--tint-0", Duty::Mark, 0x5a_a9ff, 0x15_62c9),
-            Self::Tint(1) => ("--tint-1", Duty::Mark, 0x3d_dc97, 0x07_734a),
-            Self::Tint(2) => ("--tint-2", Duty::Mark, 0xff_c857, 0x8a_5700),
-            Self::Tint(3) => ("--tint-3", Duty::Mark, 0xff_8fb1, 0xc2_275a),
-            Self::Tint(4) => ("--tint-4", Duty::Mark, 0xb4_8cff, 0x74_3fd0),
-            Self::Tint(_) => ("--tint-5", Duty::Mark, 0x4f_d6e8, 0x0b_6e80),
+            Self::Bg => ("--bg", MinContrast::Surface, 0x0a_0f1c, 0xf4_f6fb),
+            Self::Panel => ("--panel", MinContrast::Surface, 0x11_1930, 0xff_ffff),
+            Self::Panel2 => ("--panel2", MinContrast::Surface, 0x0e_1528, 0xfa_fbfe),
+            Self::Raise => ("--raise", MinContrast::Surface, 0x18_223d, 0xee_f2fb),
+            Self::Grid => ("--grid", MinContrast::Decoration, 0x13_1c34, 0xe9_eef8),
+            Self::Line => ("--line", MinContrast::Decoration, 0x23_3054, 0xdd_e4f2),
+            Self::Line2 => ("--line2", MinContrast::Decoration, 0x2f_3f6b, 0xc3_cee5),
+            Self::Edge => ("--edge", MinContrast::Mark, 0x68_7bb0, 0x71_81a6),
+            Self::Text => ("--text", MinContrast::Text, 0xe8_eeff, 0x13_1b30),
+            Self::Muted => ("--muted", MinContrast::Text, 0x9f_aed2, 0x4d_5c82),
+            Self::Faint => ("--faint", MinContrast::Text, 0x82_93bf, 0x5c_6b92),
+            Self::Publish => ("--publish", MinContrast::Text, 0x5a_a9ff, 0x15_62c9),
+            Self::Ack => ("--ack", MinContrast::Text, 0x3d_dc97, 0x07_734a),
+            Self::Replicate => ("--replicate", MinContrast::Text, 0xb4_8cff, 0x74_3fd0),
+            Self::Deliver => ("--deliver", MinContrast::Text, 0xff_c857, 0x8a_5700),
+            Self::Mirror => ("--mirror", MinContrast::Text, 0xff_8fb1, 0xc2_275a),
+            Self::Control => ("--control", MinContrast::Text, 0x8f_a3c7, 0x52_6287),
+            Self::Fault => ("--fault", MinContrast::Text, 0xff_6b6b, 0xc6_2424),
+            Self::OnMark => ("--on-mark", MinContrast::OnMark, 0x06_0c18, 0xff_ffff),
+            Self::Tint(0) => ("--tint-0", MinContrast::Mark, 0x5a_a9ff, 0x15_62c9),
+            Self::Tint(1) => ("--tint-1", MinContrast::Mark, 0x3d_dc97, 0x07_734a),
+            Self::Tint(2) => ("--tint-2", MinContrast::Mark, 0xff_c857, 0x8a_5700),
+            Self::Tint(3) => ("--tint-3", MinContrast::Mark, 0xff_8fb1, 0xc2_275a),
+            Self::Tint(4) => ("--tint-4", MinContrast::Mark, 0xb4_8cff, 0x74_3fd0),
+            Self::Tint(_) => ("--tint-5", MinContrast::Mark, 0x4f_d6e8, 0x0b_6e80),
         }
     }
 
@@ -131,7 +131,7 @@ impl Token {
     }
 
     /// Returns the contrast that it needs.
-    pub const fn duty(self) -> Duty {
+    pub const fn min_contrast(self) -> MinContrast {
         self.row().1
     }
 
@@ -186,12 +186,14 @@ mod tests {
     fn text_and_marks_are_seen_on_every_surface() {
         for theme in [Token::dark, Token::light] {
             for token in Token::ALL {
-                let least = match token.duty() {
-                    Duty::Mark => 3.0,
-                    Duty::Text => 4.5,
+                let least = match token.min_contrast() {
+                    MinContrast::Mark => 3.0,
+                    MinContrast::Text => 4.5,
                     _ => continue,
                 };
-                for under in Token::ALL.into_iter().filter(|t| t.duty() == Duty::Surface) {
+                for under in
+                    Token::ALL.into_iter().filter(|t| t.min_contrast() == MinContrast::Surface)
+                {
                     let ratio = contrast(theme(token), theme(under));
                     assert!(ratio >= least, "{token:?} on {under:?}: {ratio:.2}");
                 }

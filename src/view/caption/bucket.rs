@@ -17,7 +17,7 @@ use crate::world::Event;
 use crate::world::bucket::{Place, Revision};
 
 /// The parts of a message to be published that decide its meaning.
-pub(super) struct Written<'a> {
+pub(super) struct PublishParts<'a> {
     pub subject: &'a str,
     pub header: &'a dyn Fn(&str) -> Option<String>,
     pub payload: &'a [u8],
@@ -27,7 +27,7 @@ pub(super) struct Written<'a> {
 /// sentence as an error if the subject belongs to neither a bucket nor a store.
 pub(super) fn publishes(
     out: CaptionBuilder,
-    written: &Written<'_>,
+    written: &PublishParts<'_>,
 ) -> Result<CaptionBuilder, CaptionBuilder> {
     let Some(place) = Place::of(written.subject) else { return Err(out) };
     let name = place.text();
@@ -77,7 +77,8 @@ pub(super) fn publishes_message(
     message: &Message,
 ) -> Result<CaptionBuilder, CaptionBuilder> {
     let header = |name: &str| Some(message.headers.as_ref()?.get(name)?.to_owned());
-    let written = Written { subject: &message.subject, header: &header, payload: &message.payload };
+    let written =
+        PublishParts { subject: &message.subject, header: &header, payload: &message.payload };
     publishes(out, &written)
 }
 
@@ -155,7 +156,7 @@ pub(super) fn lost(
     let name = Place::of(&loss.subject).map_or_else(|| loss.subject.clone(), |place| place.text());
     let never = loss.found.is_some_and(|found| found < loss.expected);
     let why = if never { " expects a revision that does not exist" } else { " is too late" };
-    let out = out.fault().who(names, loss.by).text(why).text(". It wants to ");
+    let out = out.fault().process(names, loss.by).text(why).text(". It wants to ");
     let out = match loss.expected {
         0 => out.text("create ").code(&name).text(", but "),
         expected => {

@@ -8,7 +8,7 @@ use crate::nats::api::{ApiError, PubAck};
 use crate::view::base::format::{brief, count};
 use crate::view::base::names::Names;
 use crate::view::base::traffic_class::{Class, is_error};
-use crate::view::events::traced;
+use crate::view::events::message_trace;
 use crate::view::model::Caption;
 use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::{Event, Note};
@@ -19,37 +19,42 @@ use super::note::stream_name;
 use super::reply::{error_text, has};
 
 /// Returns the caption for a note of a client.
-pub(super) fn told(names: Names<'_>, event: &Event, note: &client::Note) -> Caption {
+pub(super) fn caption(names: Names<'_>, event: &Event, note: &client::Note) -> Caption {
     use client::Note;
     let out = CaptionBuilder::about(event.id);
     let me = event.place;
     match note {
-        Note::Connected { server } => out.who(names, me).text(" connects to ").who(names, *server),
-        Note::Disconnected { server, why } if *why == CloseReason::Refused.describe() => {
-            out.who(names, me).text(" cannot connect to ").who(names, *server).text(": ").text(why)
+        Note::Connected { server } => {
+            out.process(names, me).text(" connects to ").process(names, *server)
         }
+        Note::Disconnected { server, why } if *why == CloseReason::Refused.describe() => out
+            .process(names, me)
+            .text(" cannot connect to ")
+            .process(names, *server)
+            .text(": ")
+            .text(why),
         Note::Disconnected { server, why } => out
             .fault()
-            .who(names, me)
+            .process(names, me)
             .text(" loses its connection to ")
-            .who(names, *server)
+            .process(names, *server)
             .text(": ")
             .text(why),
         Note::OpStarted { call, .. } => {
-            let out = describe_call(out.class(class_of(call)).who(names, me), call);
+            let out = describe_call(out.class(class_of(call)).process(names, me), call);
             match was_connected(names, event) {
                 true => out,
                 false => out.fault().text(". This has to wait: it is not connected to any server"),
             }
         }
         Note::Received { subject, .. } => {
-            out.class(Class::Deliver).who(names, me).text(" receives ").message(subject)
+            out.class(Class::Deliver).process(names, me).text(" receives ").message(subject)
         }
         Note::Retried { attempt, .. } => {
-            out.fault().who(names, me).text(&format!(" tries again: attempt {attempt}"))
+            out.fault().process(names, me).text(&format!(" tries again: attempt {attempt}"))
         }
         Note::OpEnded { op, outcome, .. } => {
-            let out = out.who(names, me);
+            let out = out.process(names, me);
             let record = names.world().client(me).and_then(|client| client.op(*op));
             match (record, outcome.error()) {
                 // An app looks for its consumer before it creates it.
@@ -64,25 +69,30 @@ pub(super) fn told(names: Names<'_>, event: &Event, note: &client::Note) -> Capt
                 },
             }
         }
-        Note::OrderLost { after, why, .. } => out.class(Class::Deliver).who(names, me).text(
+        Note::OrderLost { after, why, .. } => out.class(Class::Deliver).process(names, me).text(
             &format!(" makes a new ordered consumer, starting after sequence {after}: {why}"),
         ),
         Note::CaughtUp { .. } => out
             .class(Class::Deliver)
-            .who(names, me)
+            .process(names, me)
             .text(" has all existing messages. Whatever follows is new"),
-        Note::KvAppEvent { turn, text } => super::kv::turn(out.who(names, me), *turn, text),
-        Note::Behaves { behaviour, turned } => behaves(out.who(names, me), behaviour, turned),
+        Note::KvAppEvent { turn, text } => super::kv::turn(out.process(names, me), *turn, text),
+        Note::Behaves { behaviour, turned } => behaves(out.process(names, me), behaviour, turned),
         Note::WorkStarted { task, takes } => {
             let takes = brief(*takes);
-            task_name(out.class(Class::Deliver).who(names, me).text(" works on "), names, me, task)
-                .text(&match task.deliveries {
-                    1 => format!(" for {takes}"),
-                    n => format!(" for {takes}. This is delivery number {n}"),
-                })
+            task_name(
+                out.class(Class::Deliver).process(names, me).text(" works on "),
+                names,
+                me,
+                task,
+            )
+            .text(&match task.deliveries {
+                1 => format!(" for {takes}"),
+                n => format!(" for {takes}. This is delivery number {n}"),
+            })
         }
         Note::WorkEnded { task, answer } => {
-            let out = out.class(Class::Ack).who(names, me);
+            let out = out.class(Class::Ack).process(names, me);
             match answer {
                 Answer::Ack | Answer::InProgress => {
                     task_name(out.text(" finishes "), names, me, task).text(" and acknowledges it")
@@ -103,11 +113,11 @@ pub(super) fn told(names: Names<'_>, event: &Event, note: &client::Note) -> Capt
             }
         }
         Note::StillWorking { task } => {
-            let out = out.class(Class::Ack).who(names, me).text(" is still working on ");
+            let out = out.class(Class::Ack).process(names, me).text(" is still working on ");
             task_name(out, names, me, task).text(" and reports it: the ack wait starts again")
         }
         Note::WorkerCrashes { tasks } => {
-            let out = out.fault().who(names, me).text(" crashes before it acknowledges");
+            let out = out.fault().process(names, me).text(" crashes before it acknowledges");
             match tasks.as_slice() {
                 [] => out,
                 [first, others @ ..] => {
@@ -120,7 +130,7 @@ pub(super) fn told(names: Names<'_>, event: &Event, note: &client::Note) -> Capt
             }
         }
     }
-    .done()
+    .build()
 }
 
 /// Returns whether a client was connected when something happened to it.
@@ -159,7 +169,7 @@ fn task_name(out: CaptionBuilder, names: Names<'_>, member: ProcId, task: &Task)
 /// Returns the summary of a message trace, when a client unsubscribes from the trace reports.
 fn traced(names: Names<'_>, event: &Event, record: &OpRecord) -> Option<CaptionBuilder> {
     match &*record.call {
-        Call::Subscribe { subject, .. } if subject.starts_with(TRACES) => traced::whole(
+        Call::Subscribe { subject, .. } if subject.starts_with(TRACES) => message_trace::whole(
             names,
             CaptionBuilder::about(event.id).class(Class::Publish),
             record.started,

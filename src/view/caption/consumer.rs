@@ -11,14 +11,14 @@ use crate::view::model::caption_builder::{CaptionBuilder, inbox};
 
 /// The subject of a sentence: a consumer and the server it is on.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct About<'a> {
+pub(super) struct ConsumerContext<'a> {
     pub names: Names<'a>,
     pub me: ProcId,
     pub stream: &'a Arc<str>,
     pub consumer: &'a str,
 }
 
-impl About<'_> {
+impl ConsumerContext<'_> {
     /// Adds the consumer: "worker of ORDERS".
     fn name(self, out: CaptionBuilder) -> CaptionBuilder {
         super::note::stream_name(
@@ -38,7 +38,7 @@ impl About<'_> {
     /// Adds the subscriber of a reply subject.
     fn client(self, out: CaptionBuilder, reply: &str) -> CaptionBuilder {
         match self.names.listener(reply) {
-            Some(client) => out.who(self.names, client),
+            Some(client) => out.process(self.names, client),
             None => match inbox(reply) {
                 Some("a client") => out.text("a client that is gone"),
                 Some(whose) => out.text(whose),
@@ -48,16 +48,20 @@ impl About<'_> {
     }
 }
 
-pub(super) fn note(about: About<'_>, out: CaptionBuilder, what: &ConsumerNote) -> CaptionBuilder {
+pub(super) fn note(
+    about: ConsumerContext<'_>,
+    out: CaptionBuilder,
+    what: &ConsumerNote,
+) -> CaptionBuilder {
     let (names, me) = (about.names, about.me);
     match what {
-        ConsumerNote::Created => about.name(out.who(names, me).text(" now has consumer ")),
+        ConsumerNote::Created => about.name(out.process(names, me).text(" now has consumer ")),
         ConsumerNote::Updated => {
-            about.name(out.who(names, me).text(" applies the new configuration of consumer "))
+            about.name(out.process(names, me).text(" applies the new configuration of consumer "))
         }
-        ConsumerNote::Deleted => about.name(out.who(names, me).text(" deletes consumer ")),
+        ConsumerNote::Deleted => about.name(out.process(names, me).text(" deletes consumer ")),
         ConsumerNote::CopyRemoved => about
-            .name(out.who(names, me).text(" removes its copy of consumer "))
+            .name(out.process(names, me).text(" removes its copy of consumer "))
             .text(", which is on other servers now"),
         ConsumerNote::Delivered(delivery) => {
             let out = about.name(out.class(Class::Deliver).text("Consumer ")).text(" delivers ");

@@ -13,8 +13,8 @@ use crate::view::model::caption_builder::{CaptionBuilder, inbox};
 
 use super::api_name::api_name;
 use super::bucket;
+use super::pulls_and_acks::{AckMessage, Pull};
 use super::reply::{Reply, error_text, has, kind_of_reply};
-use super::work::{Answered, Pull};
 
 pub(super) fn client_op(
     names: Names<'_>,
@@ -27,14 +27,14 @@ pub(super) fn client_op(
             Some(pull) => pull.asks(names, out, to),
             None => out
                 .text(" sends ")
-                .who(names, to)
+                .process(names, to)
                 .text(" an API request: ")
                 .code(&api_name(&message.subject)),
         },
         ClientOp::Pub(message) if message.subject.starts_with("$JS.ACK.") => {
-            match Answered::of(message) {
+            match AckMessage::of(message) {
                 Some(answered) => answered.says(names, out, to),
-                None => out.text(" sends ").who(names, to).text(" an ack"),
+                None => out.text(" sends ").process(names, to).text(" an ack"),
             }
         }
         ClientOp::Pub(message) => match bucket::publishes_message(out, message) {
@@ -42,21 +42,23 @@ pub(super) fn client_op(
             Err(out) => out.text(" publishes ").message(&message.subject),
         }
         .text(" to ")
-        .who(names, to),
-        ClientOp::Connect(_) => out.text(" sends ").who(names, to).text(" its name and options"),
+        .process(names, to),
+        ClientOp::Connect(_) => {
+            out.text(" sends ").process(names, to).text(" its name and options")
+        }
         ClientOp::Sub { subject, queue, .. } => {
             let out = out.text(" subscribes to ");
             let out = match inbox(subject) {
                 Some(_) => out.text("its inbox"),
                 None => out.code(subject),
             };
-            let out = out.text(" at ").who(names, to);
+            let out = out.text(" at ").process(names, to);
             match queue {
                 Some(queue) => out.text(", in queue group ").code(queue),
                 None => out,
             }
         }
-        ClientOp::Unsub { .. } => out.text(" unsubscribes at ").who(names, to),
+        ClientOp::Unsub { .. } => out.text(" unsubscribes at ").process(names, to),
         ClientOp::Ping => pings(names, out, to),
         ClientOp::Pong => pongs(names, out, to),
     }
@@ -72,42 +74,43 @@ pub(super) fn server_op(
         ServerOp::Msg { message, .. } => match kind_of_reply(message) {
             Reply::Stored(ack) => out
                 .text(" sends ")
-                .who(names, to)
+                .process(names, to)
                 .text(" the ack: ")
                 .code(&ack.stream)
                 .text(&format!(" {} the message as sequence {}", has(&ack), ack.seq)),
             Reply::Refused => {
-                let out = out.text(" tells ").who(names, to);
+                let out = out.text(" tells ").process(names, to);
                 error_text(out.text(" that the stream rejected the message"), message)
             }
             Reply::NoResponders => out
                 .text(" tells ")
-                .who(names, to)
+                .process(names, to)
                 .text(" at once that the subject has no responders"),
-            Reply::Api => out.text(" answers ").who(names, to),
+            Reply::Api => out.text(" answers ").process(names, to),
             Reply::ApiError => {
-                error_text(out.text(" sends ").who(names, to).text(" an error"), message).fault()
+                error_text(out.text(" sends ").process(names, to).text(" an error"), message)
+                    .fault()
             }
             Reply::Status(status) => {
-                let out = out.text(" sends ").who(names, to);
+                let out = out.text(" sends ").process(names, to);
                 out.text(" a status, not a message: ").code(&status)
             }
             Reply::Trace => {
-                out.text(" gives ").who(names, to).text(" a report of the traced message")
+                out.text(" gives ").process(names, to).text(" a report of the traced message")
             }
             Reply::No => {
                 let out = out.text(" delivers ").message(&message.subject);
-                let out = out.text(" to ").who(names, to);
+                let out = out.text(" to ").process(names, to);
                 match Delivery::of(message) {
                     Some(delivery) => out.text(&delivered(message, &delivery)),
                     None => out,
                 }
             }
         },
-        ServerOp::Info(_) => out.text(" sends ").who(names, to).text(" its name and limits"),
-        ServerOp::Ok => out.text(" tells ").who(names, to).text(" that it is done"),
+        ServerOp::Info(_) => out.text(" sends ").process(names, to).text(" its name and limits"),
+        ServerOp::Ok => out.text(" tells ").process(names, to).text(" that it is done"),
         ServerOp::Err(text) => {
-            out.text(" reports an error to ").who(names, to).text(": ").code(text).fault()
+            out.text(" reports an error to ").process(names, to).text(": ").code(text).fault()
         }
         ServerOp::Ping => pings(names, out, to),
         ServerOp::Pong => pongs(names, out, to),
@@ -123,27 +126,28 @@ pub(super) fn route_op(
     match op {
         RouteOp::Message { account: Account::System, message, .. } => {
             if message.subject.contains(".API.") {
-                let out = out.text(" passes the request on to ").who(names, to);
+                let out = out.text(" passes the request on to ").process(names, to);
                 if leads_meta(names, to) { out.text(", the meta leader") } else { out }
             } else {
-                out.text(" sends the answer to ").who(names, to)
+                out.text(" sends the answer to ").process(names, to)
             }
         }
         RouteOp::Message { message, to: meant, .. } => {
             passed_on(names, out, message, meant.as_deref(), to, false)
         }
-        RouteOp::Info { .. } => out.text(" sends its name to ").who(names, to),
+        RouteOp::Info { .. } => out.text(" sends its name to ").process(names, to),
         RouteOp::Sub { subject, .. } => out
             .text(" tells ")
-            .who(names, to)
+            .process(names, to)
             .text(" that it has a subscriber for ")
             .subject(subject),
         RouteOp::Unsub { subject, .. } => {
-            let out = out.text(" tells ").who(names, to).text(" that it has no subscriber for ");
+            let out =
+                out.text(" tells ").process(names, to).text(" that it has no subscriber for ");
             out.subject(subject)
         }
         RouteOp::Proposal(_) => {
-            out.text(" proposes a change to ").who(names, to).text(", the meta leader")
+            out.text(" proposes a change to ").process(names, to).text(", the meta leader")
         }
         RouteOp::Raft(_) => out,
         RouteOp::Ping => pings(names, out, to),
@@ -163,9 +167,9 @@ fn passed_on(
     let (verb, over) =
         if to_leaf { (" sends ", " over the leaf link to ") } else { (" routes ", " to ") };
     let say_to =
-        |out: CaptionBuilder, what: &str| out.text(verb).text(what).text(over).who(names, to);
+        |out: CaptionBuilder, what: &str| out.text(verb).text(what).text(over).process(names, to);
     if let Some(meant) = meant {
-        let out = out.text(verb).message(&message.subject).text(over).who(names, to);
+        let out = out.text(verb).message(&message.subject).text(over).process(names, to);
         return out.text(match meant {
             _ if meant.starts_with("$JS.M.") => ", for a mirror",
             _ if meant.starts_with("$JS.S.") => ", for a stream that sources it",
@@ -179,7 +183,7 @@ fn passed_on(
         Reply::NoResponders => say_to(out, "the error “no responders”"),
         Reply::Status(status) => say_to(out, &format!("the status “{status}”")),
         Reply::Trace => say_to(out, "its report of the traced message"),
-        Reply::No => match (Pull::of(message), Answered::of(message)) {
+        Reply::No => match (Pull::of(message), AckMessage::of(message)) {
             (Some(pull), _) => pull.passed_on(names, out, to),
             (_, Some(answered)) => answered.passed_on(names, out, to),
             _ => routed(names, out.text(verb), message, over, to),
@@ -198,14 +202,14 @@ pub(super) fn leaf_op(
             .text(" passes the API request ")
             .code(&api_name(&message.subject))
             .text(" over the leaf link to ")
-            .who(names, to),
+            .process(names, to),
         LeafOp::Message { message, to: meant, .. } => {
             passed_on(names, out, message, meant.as_deref(), to, true)
         }
-        LeafOp::Info(_) => out.text(" sends its name over the leaf link to ").who(names, to),
-        LeafOp::Connect(_) => out.text(" connects to ").who(names, to).text(" as its leaf"),
+        LeafOp::Info(_) => out.text(" sends its name over the leaf link to ").process(names, to),
+        LeafOp::Connect(_) => out.text(" connects to ").process(names, to).text(" as its leaf"),
         LeafOp::Sub { subject, .. } => {
-            let out = out.text(" tells ").who(names, to);
+            let out = out.text(" tells ").process(names, to);
             match domain_of(subject) {
                 _ if subject.starts_with("$LDS.") => {
                     out.text(" its loop mark. If the mark comes back, the leaf links form a loop")
@@ -215,11 +219,11 @@ pub(super) fn leaf_op(
             }
         }
         LeafOp::Unsub { subject, .. } => {
-            let out = out.text(" tells ").who(names, to);
+            let out = out.text(" tells ").process(names, to);
             out.text(" that its side has no subscriber for ").subject(subject)
         }
         LeafOp::Err(text) => {
-            out.text(" reports an error to ").who(names, to).text(": ").code(text).fault()
+            out.text(" reports an error to ").process(names, to).text(": ").code(text).fault()
         }
         LeafOp::Ping => pings(names, out, to),
         LeafOp::Pong => pongs(names, out, to),
@@ -249,7 +253,7 @@ fn routed(
     over: &str,
     to: ProcId,
 ) -> CaptionBuilder {
-    let out = out.message(&message.subject).text(over).who(names, to);
+    let out = out.message(&message.subject).text(over).process(names, to);
     match names.stream_for(to, &message.subject) {
         Some((Entity::Stream { cluster, name }, Some(leader))) if leader == to => {
             out.text(", the leader of ").stream(cluster, &name)
@@ -267,36 +271,36 @@ pub(super) fn raft_message(
     let group = |out: CaptionBuilder| out.group(names, &raft.group, to);
     match &raft.message {
         raft::Message::Append { entries, commit, .. } if entries.is_empty() => {
-            group(out.text(" tells ").who(names, to).text(" that it still leads "))
+            group(out.text(" tells ").process(names, to).text(" that it still leads "))
                 .text(&format!(", and that its log is committed up to entry {commit}"))
         }
         raft::Message::Append { entries, .. } => {
             let (first, last) = (entries.first().map(|e| e.index), entries.last().map(|e| e.index));
             let what = indexes(first, last);
-            group(out.text(" sends ").who(names, to).text(&what).text(" of the log of "))
+            group(out.text(" sends ").process(names, to).text(&what).text(" of the log of "))
         }
         raft::Message::AppendResponse { success: true, index, .. } => {
-            group(out.text(" tells ").who(names, to).text(" that it has the log of "))
+            group(out.text(" tells ").process(names, to).text(" that it has the log of "))
                 .text(&format!(" up to entry {index}"))
         }
         raft::Message::AppendResponse { index, .. } => {
-            let out = out.text(" rejects the append of ").who(names, to);
+            let out = out.text(" rejects the append of ").process(names, to);
             group(out.text(", and asks for the log of ")).text(&format!(" after entry {index}"))
         }
         raft::Message::VoteRequest { term, .. } => {
-            group(out.text(" asks ").who(names, to).text(" for its vote, to lead "))
+            group(out.text(" asks ").process(names, to).text(" for its vote, to lead "))
                 .text(&format!(" in term {term}"))
         }
         raft::Message::VoteResponse { granted: true, term, .. } => {
-            group(out.text(" votes for ").who(names, to).text(" as the leader of "))
+            group(out.text(" votes for ").process(names, to).text(" as the leader of "))
                 .text(&format!(" in term {term}"))
         }
         raft::Message::VoteResponse { term, .. } => {
-            group(out.text(" does not vote for ").who(names, to).text(" as the leader of "))
+            group(out.text(" does not vote for ").process(names, to).text(" as the leader of "))
                 .text(&format!(" in term {term}"))
         }
         raft::Message::InstallSnapshot { last_index, .. } => {
-            group(out.text(" sends ").who(names, to).text(" a snapshot of "))
+            group(out.text(" sends ").process(names, to).text(" a snapshot of "))
                 .text(&format!(", up to entry {last_index} of the log"))
         }
     }
@@ -319,9 +323,9 @@ fn leads_meta(names: Names<'_>, process: ProcId) -> bool {
 }
 
 fn pings(names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
-    out.text(" asks ").who(names, to).text(" whether it is still there")
+    out.text(" asks ").process(names, to).text(" whether it is still there")
 }
 
 fn pongs(names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
-    out.text(" tells ").who(names, to).text(" that it is still there")
+    out.text(" tells ").process(names, to).text(" that it is still there")
 }

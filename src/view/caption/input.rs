@@ -15,16 +15,16 @@ use crate::world::bucket::Place;
 use crate::world::{Event, Fault, NodeInput};
 
 use super::api_name::api_name;
-use super::bucket::{self, Written};
+use super::bucket::{self, PublishParts};
 
 /// Returns the caption for an event that is neither traffic nor a note.
-pub(super) fn from_outside(names: Names<'_>, event: &Event) -> Caption {
+pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
     let out = CaptionBuilder::about(event.id);
     let me = event.place;
     match &event.kind {
-        EventKind::Started => out.who(names, me).text(" starts"),
+        EventKind::Started => out.process(names, me).text(" starts"),
         EventKind::Crashed { loss } => {
-            let out = out.fault().who(names, me).text(" crashes");
+            let out = out.fault().process(names, me).text(" crashes");
             match (held_at_death(names, me).as_slice(), loss) {
                 ([], Loss::Memory) => out.text(". Everything in its memory is lost"),
                 ([], Loss::Disk) => out.text(". Its memory and its disk are lost"),
@@ -44,75 +44,75 @@ pub(super) fn from_outside(names: Names<'_>, event: &Event) -> Caption {
             }
         }
         EventKind::Removed => {
-            out.who(names, me).text(" leaves. It closes its connection and does not come back")
+            out.process(names, me).text(" leaves. It closes its connection and does not come back")
         }
         EventKind::Paused => {
-            out.fault().who(names, me).text(" freezes. Its connections stay open, but it does nothing")
+            out.fault().process(names, me).text(" freezes. Its connections stay open, but it does nothing")
         }
         EventKind::Resumed => {
-            out.who(names, me).text(" runs again and handles everything that arrived meanwhile")
+            out.process(names, me).text(" runs again and handles everything that arrived meanwhile")
         }
         EventKind::LinkCut { peer } => out
             .fault()
             .text("The link between ")
-            .who(names, me)
+            .process(names, me)
             .text(" and ")
-            .who(names, *peer)
+            .process(names, *peer)
             .text(" is cut. Both ends notice, and everything on its way is lost"),
         EventKind::LinkBlocked { peer } => out
             .fault()
             .text("Nothing gets from ")
-            .who(names, me)
+            .process(names, me)
             .text(" to ")
-            .who(names, *peer)
+            .process(names, *peer)
             .text(" now, and neither side notices"),
         EventKind::LinkHealed { peer } => out
             .text("The link between ")
-            .who(names, me)
+            .process(names, me)
             .text(" and ")
-            .who(names, *peer)
+            .process(names, *peer)
             .text(" works again"),
         EventKind::LinkChanged { peer, spec } => {
-            let out = out.text("The link between ").who(names, me).text(" and ").who(names, *peer);
+            let out = out.text("The link between ").process(names, me).text(" and ").process(names, *peer);
             out.text(&format!(" now takes {}", link_properties(spec)))
         }
         EventKind::OneShotSet { one_shot: OneShotFault::Lose } => out
             .fault()
             .text("The next ack to or from ")
-            .who(names, me)
+            .process(names, me)
             .text(" will get lost"),
         EventKind::OneShotSet { one_shot: OneShotFault::Twice } => {
-            out.fault().who(names, me).text(" will publish its next message twice")
+            out.fault().process(names, me).text(" will publish its next message twice")
         }
         EventKind::OneShotSet { one_shot: OneShotFault::Crash } => out
             .fault()
-            .who(names, me)
+            .process(names, me)
             .text(" will be killed after it appends the next message, before it replies"),
         EventKind::OneShotsCleared => {
-            out.who(names, me).text(" will lose no ack and publish nothing twice")
+            out.process(names, me).text(" will lose no ack and publish nothing twice")
         }
         EventKind::Endless => out
             .fault()
             .text("Messages go round in an endless loop at ")
-            .who(names, me)
+            .process(names, me)
             .text(", so time passes: look for streams or apps that send to each other"),
-        EventKind::Input(NodeInput::Condition(what)) => return condition(names, out, me, what).done(),
-        EventKind::Input(_) => out.who(names, me).text(" gets a command"),
-        EventKind::Dialled { to, .. } => out.who(names, me).text(" connects to ").who(names, *to),
+        EventKind::Input(NodeInput::Condition(what)) => return condition(names, out, me, what).build(),
+        EventKind::Input(_) => out.process(names, me).text(" gets a command"),
+        EventKind::Dialled { to, .. } => out.process(names, me).text(" connects to ").process(names, *to),
         EventKind::Opened { peer, .. } => {
-            out.who(names, me).text(" is connected to ").who(names, *peer)
+            out.process(names, me).text(" is connected to ").process(names, *peer)
         }
         EventKind::Closed { peer, reason, .. } => {
             let (out, what) = match reason {
                 CloseReason::Refused => (out, " cannot connect to "),
                 _ => (out.fault(), " loses its connection to "),
             };
-            out.who(names, me).text(what).who(names, *peer).text(": ").text(reason.describe())
+            out.process(names, me).text(what).process(names, *peer).text(": ").text(reason.describe())
         }
-        EventKind::Timer(_) => out.text("A timer of ").who(names, me).text(" fires"),
-        _ => out.text("Something happens at ").who(names, me),
+        EventKind::Timer(_) => out.text("A timer of ").process(names, me).text(" fires"),
+        _ => out.text("Something happens at ").process(names, me),
     }
-    .done()
+    .build()
 }
 
 /// Describes a change of a server's machine, or of its chances in the next election.
@@ -126,11 +126,11 @@ fn condition(
         let out = if fault.value == 0 { out } else { out.fault() };
         let sentence = capitalized(&fault.sentence());
         let (before, after) = sentence.split_once("{}").unwrap_or((&sentence, ""));
-        return out.text(before).who(names, me).text(after);
+        return out.text(before).process(names, me).text(after);
     }
     match what {
         Condition::Damage(Some(damage)) => {
-            let out = out.fault().text("A bit flips on the disk of ").who(names, me).text(": ");
+            let out = out.fault().text("A bit flips on the disk of ").process(names, me).text(": ");
             match damage.record {
                 Record::Message(seq) => out.text(&format!("sequence {seq} of ")),
                 Record::Entry(index) => out.text(&format!("entry {index} in the log of ")),
@@ -138,8 +138,8 @@ fn condition(
             .code(&damage.stream)
             .text(" cannot be read there any more")
         }
-        Condition::Damage(None) => out.text("The disk of ").who(names, me).text(" is repaired"),
-        Condition::ElectionBias { bias, .. } => out.who(names, me).text(match bias {
+        Condition::Damage(None) => out.text("The disk of ").process(names, me).text(" is repaired"),
+        Condition::ElectionBias { bias, .. } => out.process(names, me).text(match bias {
             None => " leaves its next election to chance",
             Some(ElectionBias::First) => " will be the first to campaign at the next election",
             Some(ElectionBias::Last) => " will not be the first to campaign at the next election",
@@ -166,7 +166,7 @@ fn publishes(out: CaptionBuilder, message: &Draft) -> CaptionBuilder {
         found.map(|(_, value)| value.clone())
     };
     let (subject, payload) = (message.subject.as_str(), message.text.as_bytes());
-    match bucket::publishes(out, &Written { subject, header: &header, payload }) {
+    match bucket::publishes(out, &PublishParts { subject, header: &header, payload }) {
         Ok(out) => out,
         Err(out) => out.text(" publishes ").code(subject),
     }

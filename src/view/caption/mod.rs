@@ -10,18 +10,18 @@ pub mod cause_chain;
 mod client_note;
 pub mod consumer;
 mod frames;
-mod given;
 mod input;
+mod input_summary;
 pub mod kv;
 mod note;
 pub mod object;
+mod pulls_and_acks;
 mod reply;
 pub(in crate::view) mod sourcing;
 mod story;
 #[cfg(test)]
 mod tests;
 mod traffic;
-mod work;
 
 use crate::client::{Activity, Client};
 use crate::kernel::{EventId, EventKind};
@@ -36,10 +36,10 @@ use super::model::Caption;
 use super::model::caption_builder::CaptionBuilder;
 
 pub use api_name::api_name;
-pub use given::describe_input;
 pub use input::describe_call;
+pub use input_summary::describe_input;
+pub use pulls_and_acks::{AckMessage, Pull};
 pub use story::{Story, story};
-pub use work::{Answered, Pull};
 
 /// The number of earlier events that are searched for a similar one.
 const RECENT: usize = 20_000;
@@ -51,13 +51,13 @@ fn before(names: Names<'_>, event: EventId) -> impl Iterator<Item = &Event> {
 
 /// The events of one step.
 #[derive(Debug, Clone, Copy)]
-struct Step<'a> {
+struct HopEvents<'a> {
     names: Names<'a>,
     first: EventId,
     end: EventId,
 }
 
-impl<'a> Step<'a> {
+impl<'a> HopEvents<'a> {
     fn events(self) -> impl Iterator<Item = &'a Event> {
         let end = self.end;
         self.names.trace().since(self.first).take(end.0.saturating_sub(self.first.0) as usize)
@@ -74,7 +74,7 @@ impl<'a> Step<'a> {
 
 /// Returns the caption for a hop.
 pub fn hop(names: Names<'_>, hop: &Hop) -> Caption {
-    let step = Step { names, first: hop.first, end: hop.end };
+    let step = HopEvents { names, first: hop.first, end: hop.end };
     let mut best: Option<(u8, &Event)> = None;
     for event in step.events() {
         let weight = kinds::of(event).weight;
@@ -86,7 +86,7 @@ pub fn hop(names: Names<'_>, hop: &Hop) -> Caption {
     let Some((_, event)) = best else { return Caption::default() };
     let caption = match &event.kind {
         EventKind::Note(Note::Server(note)) => note::server(step, event, note),
-        EventKind::Note(Note::Client(note)) => client_note::told(names, event, note),
+        EventKind::Note(Note::Client(note)) => client_note::caption(names, event, note),
         EventKind::Arrived { sent, .. } => traffic::arrived(step, event, *sent),
         _ => self::event(names, event),
     };
@@ -95,15 +95,15 @@ pub fn hop(names: Names<'_>, hop: &Hop) -> Caption {
 
 /// Returns the caption for a single event.
 pub fn event(names: Names<'_>, event: &Event) -> Caption {
-    let step = Step { names, first: event.id, end: EventId(event.id.0 + 1) };
+    let step = HopEvents { names, first: event.id, end: EventId(event.id.0 + 1) };
     match &event.kind {
         EventKind::Sent { .. } => traffic::sent(names, event),
         EventKind::Arrived { sent, .. } => traffic::arrives(names, event, *sent),
         EventKind::Dropped { sent, reason } => traffic::lost(names, event, *sent, *reason),
         EventKind::Retransmitted { times, .. } => traffic::again(names, event, *times),
         EventKind::Note(Note::Server(note)) => note::server(step, event, note),
-        EventKind::Note(Note::Client(note)) => client_note::told(names, event, note),
-        _ => input::from_outside(names, event),
+        EventKind::Note(Note::Client(note)) => client_note::caption(names, event, note),
+        _ => input::fault_or_input(names, event),
     }
 }
 
@@ -112,7 +112,7 @@ pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
     let streams = names.world().streams();
     let Some(stream) = streams.first() else {
         let text = "Everything is at rest. Create a stream to begin.";
-        return Caption { event: None, ..CaptionBuilder::about(EventId(0)).text(text).done() };
+        return Caption { event: None, ..CaptionBuilder::about(EventId(0)).text(text).build() };
     };
     let works = |client: &Client| {
         use Activity::{Preparing, Publishing, Working};
@@ -131,8 +131,10 @@ pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
     };
     let out = CaptionBuilder::about(EventId(0)).text(first);
     let out = match stream.leader() {
-        Some(leader) => out.who(names, leader).text(" leads ").stream(stream.cluster, stream.name),
+        Some(leader) => {
+            out.process(names, leader).text(" leads ").stream(stream.cluster, stream.name)
+        }
         None => out.stream(stream.cluster, stream.name).text(" has no leader"),
     };
-    Caption { event: None, ..out.text(if invites { last } else { "" }).done() }
+    Caption { event: None, ..out.text(if invites { last } else { "" }).build() }
 }

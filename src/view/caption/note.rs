@@ -3,45 +3,45 @@
 use crate::kernel::{EventKind, ProcId};
 use crate::server::{self, Frame, LeafOp, Removal, RouteOp};
 use crate::view::base::format::count;
-use crate::view::base::names::{GroupOf, Names};
+use crate::view::base::names::{GroupOwner, Names};
 use crate::view::base::traffic_class::Class;
-use crate::view::events::traced::Part;
+use crate::view::events::message_trace::TraceHop;
 use crate::view::model::Caption;
 use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::{Event, Note};
 
 use super::bucket;
-use super::{Step, before};
+use super::{HopEvents, before};
 
 /// Returns the caption for a note of a server, taking into account the other events of its step.
-pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Caption {
+pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) -> Caption {
     use server::Note;
     let (names, me) = (step.names, event.place);
     let out = CaptionBuilder::about(event.id);
     match note {
         Note::Proposed { group, index, .. } => {
-            let out = out.class(Class::Replicate).who(names, me);
+            let out = out.class(Class::Replicate).process(names, me);
             let out = out.text(", the leader of ").group(names, group, me).text(", adds ");
             let out = match arrived(step) {
-                Some(Told::Subject(subject)) => out.message(&subject),
-                Some(Told::Words(words)) => out.text(&words),
+                Some(MessageText::Subject(subject)) => out.message(&subject),
+                Some(MessageText::Words(words)) => out.text(&words),
                 None => out.text("the change"),
             };
             let out = out.text(&format!(" to its log as entry {index}"));
             match receivers(step, group).as_slice() {
                 [] => out,
-                others => out.text(" and sends it to ").all(names, others),
+                others => out.text(" and sends it to ").processes(names, others),
             }
         }
         Note::Appended { group, index, .. } => {
-            let out = out.class(Class::ReplicateAck).who(names, me);
+            let out = out.class(Class::ReplicateAck).process(names, me);
             out.text(&format!(" adds entry {index} to its log of "))
                 .group(names, group, me)
                 .text(" and tells the leader")
         }
         Note::Committed { group, index, .. } => committed(step, out, me, group, *index),
         Note::Campaigned { group, term } => {
-            let out = out.class(Class::Vote).who(names, me);
+            let out = out.class(Class::Vote).process(names, me);
             let (before, after) = match has_resigned(names, event, group) {
                 true => (" wants to replace the former leader of ", ""),
                 false => (" has not heard from the leader of ", " for too long"),
@@ -52,9 +52,9 @@ pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Capt
         }
         Note::Voted { group, term, candidate } => out
             .class(Class::Vote)
-            .who(names, me)
+            .process(names, me)
             .text(" votes for ")
-            .who(names, *candidate)
+            .process(names, *candidate)
             .text(" as the leader of ")
             .group(names, group, me)
             .text(&format!(
@@ -62,33 +62,33 @@ pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Capt
             )),
         Note::Elected { group, term } => out
             .class(Class::Vote)
-            .who(names, me)
+            .process(names, me)
             .text(" has a majority of the votes and leads ")
             .group(names, group, me)
             .text(&format!(" in term {term}")),
         Note::LostLeadership { group, why, .. } => out
             .class(Class::Vote)
             .fault()
-            .who(names, me)
+            .process(names, me)
             .text(" no longer leads ")
             .group(names, group, me)
             .text(": ")
             .text(why),
         Note::QuorumLost { group } => out
             .fault()
-            .who(names, me)
+            .process(names, me)
             .text(" has not heard from a majority of ")
             .group(names, group, me)
             .text(" for too long, so it cannot commit anything"),
         Note::SnapshotInstalled { group, index } => out
             .class(Class::Replicate)
-            .who(names, me)
+            .process(names, me)
             .text(" was too far behind, so it takes a snapshot of ")
             .group(names, group, me)
             .text(&format!(", up to entry {index} of the log")),
         Note::MembersChanged { group, members } => {
-            let out = out.class(Class::Replicate).who(names, me).text(" now has ");
-            let out = out.all(names, members).text(match members.len() {
+            let out = out.class(Class::Replicate).process(names, me).text(" now has ");
+            let out = out.processes(names, members).text(match members.len() {
                 1 => " as the only member of ",
                 _ => " as the members of ",
             });
@@ -97,39 +97,39 @@ pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Capt
                 .text(&format!(": a majority is {majority} of {}", members.len()))
         }
         Note::StreamCreated { stream } => {
-            stream_name(out.who(names, me).text(" now has a copy of "), names, me, stream)
+            stream_name(out.process(names, me).text(" now has a copy of "), names, me, stream)
         }
         Note::StreamRestored { stream, messages } => {
-            let out = out.who(names, me).text(" restores its copy of ");
+            let out = out.process(names, me).text(" restores its copy of ");
             let what = count(*messages, "message");
             stream_name(out, names, me, stream).text(&format!(" from the backup: {what}"))
         }
         Note::StreamUpdated { stream } => stream_name(
-            out.who(names, me).text(" applies the new configuration of "),
+            out.process(names, me).text(" applies the new configuration of "),
             names,
             me,
             stream,
         ),
         Note::StreamDeleted { stream } => {
-            out.who(names, me).text(" deletes its copy of ").code(stream)
+            out.process(names, me).text(" deletes its copy of ").code(stream)
         }
         Note::CopyRemoved { stream } => {
-            let out = out.who(names, me).text(" removes its copy of ");
+            let out = out.process(names, me).text(" removes its copy of ");
             stream_name(out, names, me, stream).text(", which is on other servers now")
         }
         Note::Stored { stream, seq, subject } => {
-            let out = out.class(Class::Publish).who(names, me).text(" stores ").code(subject);
+            let out = out.class(Class::Publish).process(names, me).text(" stores ").code(subject);
             let out = stream_name(out.text(&format!(" as sequence {seq} of ")), names, me, stream);
             bucket::stored(out, names, me, stream, *seq, subject)
         }
         Note::Duplicate { stream, seq } => {
-            let out = out.class(Class::Ack).who(names, me).text(" recognises the message ID: ");
+            let out = out.class(Class::Ack).process(names, me).text(" recognises the message ID: ");
             stream_name(out, names, me, stream).text(&format!(
                 " already has the message as sequence {seq}, so it is not stored again"
             ))
         }
         Note::MessagesDropped { stream, seq, count: n, replicated } => {
-            let out = out.fault().who(names, me).text(&format!(
+            let out = out.fault().process(names, me).text(&format!(
                 " cannot read sequence {seq} on its disk. It drops that message and all later ones of "
             ));
             let dropped = count(*n, "message");
@@ -140,19 +140,19 @@ pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Capt
             })
         }
         Note::EntriesDropped { stream, index, count: n } => {
-            let out = out.fault().who(names, me).text(&format!(
+            let out = out.fault().process(names, me).text(&format!(
                 " cannot read entry {index} of its log. It drops {} of ",
                 count(*n, "entry")
             ));
             stream_name(out, names, me, stream).text(", which the leader sends again")
         }
         Note::Staged { stream, batch, number } => {
-            let out = out.class(Class::Publish).who(names, me).text(" holds message ");
+            let out = out.class(Class::Publish).process(names, me).text(" holds message ");
             let out = out.text(&format!("{number} of batch ")).code(batch).text(" for ");
             stream_name(out, names, me, stream).text(" until the batch is complete")
         }
         Note::BatchAbandoned { stream, batch, reason } => {
-            let out = out.fault().who(names, me).text(" gives up batch ").code(batch).text(" of ");
+            let out = out.fault().process(names, me).text(" gives up batch ").code(batch).text(" of ");
             stream_name(out, names, me, stream).text(match *reason {
                 "timeout" => ": its next message did not come within 10 seconds. None are stored",
                 "large" => ": it has too many messages. None are stored",
@@ -167,11 +167,11 @@ pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Capt
             ))
         }
         Note::Consumer { stream, consumer, what } => {
-            super::consumer::note(super::consumer::About { names, me, stream, consumer }, out, what)
+            super::consumer::note(super::consumer::ConsumerContext { names, me, stream, consumer }, out, what)
         }
         Note::Sourcing { stream, origin, kind, what } => {
             let kind = *kind;
-            super::sourcing::note(super::sourcing::About { names, me, stream, origin, kind }, out, what)
+            super::sourcing::note(super::sourcing::SourcingContext { names, me, stream, origin, kind }, out, what)
         }
         Note::Rejected { stream, err_code, description } => {
             let out = match bucket::lost(names, out, event) {
@@ -182,7 +182,7 @@ pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Capt
             out.code(description).text(&format!(" (error {err_code})"))
         }
         Note::Removed { stream, count: n, reason, .. } => {
-            let out = out.who(names, me).text(&format!(" removes {} from ", count(*n, "message")));
+            let out = out.process(names, me).text(&format!(" removes {} from ", count(*n, "message")));
             let (are, them) = if *n == 1 { ("it is", "it") } else { ("they are", "them") };
             stream_name(out, names, me, stream).text(&match reason {
                 Removal::Limit => ": a limit is reached".to_owned(),
@@ -195,44 +195,44 @@ pub(super) fn server(step: Step<'_>, event: &Event, note: &server::Note) -> Capt
         }
         Note::NoResponders { subject } => out
             .class(Class::ControlReply)
-            .who(names, me)
+            .process(names, me)
             .text(" has no subscriber for ")
             .subject(subject)
             .text(" and reports “no responders” at once"),
         Note::Traced { subject, .. } => {
-            let out = out.class(Class::Publish).text("From ").who(names, me);
+            let out = out.class(Class::Publish).text("From ").process(names, me);
             let out = out.text(", the trace of ").message(&super::api_name(subject));
-            match Part::of(names, event).filter(|part| !part.is_nowhere()) {
+            match TraceHop::of(names, event).filter(|part| !part.is_nowhere()) {
                 Some(part) => part.goes_to(names, out.text(" leads to ")),
                 None => out.text(" leads nowhere: no subscriber or stream wants it"),
             }
         }
         Note::Withheld { subject, peer, pattern } => out
             .class(Class::Deliver)
-            .who(names, me)
+            .process(names, me)
             .text(" does not send ")
             .code(subject)
             .text(" to ")
-            .who(names, *peer)
+            .process(names, *peer)
             .text(": their leaf link is configured not to carry ")
             .code(pattern),
         Note::LoopFound { peer } => out
             .class(Class::Protocol)
             .fault()
-            .who(names, me)
+            .process(names, me)
             .text(" gets its own loop mark back from ")
-            .who(names, *peer)
+            .process(names, *peer)
             .text(": the leaf links form a loop, so it closes this one"),
         Note::ApiHandled { subject, err_code } => {
             let name = super::api_name(subject);
-            let out = out.class(Class::Control).who(names, me);
+            let out = out.class(Class::Control).process(names, me);
             match err_code {
                 None => out.text(" carries out ").code(&name),
                 Some(code) => out.text(" rejects ").code(&name).text(&format!(" (error {code})")),
             }
         }
     }
-    .done()
+    .build()
 }
 
 /// Returns whether the last leader of a group gave up its leadership before an event, and did not just fall
@@ -252,14 +252,14 @@ pub(super) fn has_resigned(names: Names<'_>, event: &Event, group: &str) -> bool
 /// Adds "n1 has a quorum: entry 7 of the log of ORDERS is committed, and orders.new is stored as sequence
 /// 6".
 fn committed(
-    step: Step<'_>,
+    step: HopEvents<'_>,
     out: CaptionBuilder,
     me: ProcId,
     group: &str,
     index: u64,
 ) -> CaptionBuilder {
     let names = step.names;
-    let out = out.class(Class::ReplicateAck).who(names, me);
+    let out = out.class(Class::ReplicateAck).process(names, me);
     let out = out.text(&format!(" has a quorum: entry {index} of the log of "));
     let out = out.group(names, group, me);
     let stored = step.server_note(|note| match note {
@@ -267,7 +267,7 @@ fn committed(
         _ => None,
     });
     match (stored, names.group(group, me)) {
-        (Some((stream, seq, subject)), GroupOf::Stream { .. }) => {
+        (Some((stream, seq, subject)), GroupOwner::Stream { .. }) => {
             let out = out.text(" is committed, and ").code(subject);
             let out = out.text(&format!(" is stored as sequence {seq}"));
             bucket::stored(out, names, me, stream, seq, subject)
@@ -289,13 +289,13 @@ pub(super) fn stream_name(
 }
 
 /// The description of a message.
-enum Told {
+enum MessageText {
     Subject(String),
     Words(String),
 }
 
 /// Returns the message whose arrival began the step.
-fn arrived(step: Step<'_>) -> Option<Told> {
+fn arrived(step: HopEvents<'_>) -> Option<MessageText> {
     step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
         let (_, _, frame) = step.names.sent(*sent)?;
@@ -303,12 +303,13 @@ fn arrived(step: Step<'_>) -> Option<Told> {
             Frame::Client(crate::nats::protocol::ClientOp::Pub(message))
             | Frame::Route(RouteOp::Message { message, .. })
             | Frame::Leaf(LeafOp::Message { message, .. }) => {
-                Some(match (super::Pull::of(message), super::Answered::of(message)) {
-                    (Some(pull), _) => {
-                        Told::Words(format!("the request for {}", count(pull.batch, "message")))
-                    }
-                    (_, Some(answered)) => Told::Words(answered.words()),
-                    _ => Told::Subject(super::api_name(&message.subject)),
+                Some(match (super::Pull::of(message), super::AckMessage::of(message)) {
+                    (Some(pull), _) => MessageText::Words(format!(
+                        "the request for {}",
+                        count(pull.batch, "message")
+                    )),
+                    (_, Some(answered)) => MessageText::Words(answered.words()),
+                    _ => MessageText::Subject(super::api_name(&message.subject)),
                 })
             }
             _ => None,
@@ -317,7 +318,7 @@ fn arrived(step: Step<'_>) -> Option<Told> {
 }
 
 /// Returns the servers to which a leader sends its new entries in this step.
-fn receivers(step: Step<'_>, group: &str) -> Vec<ProcId> {
+fn receivers(step: HopEvents<'_>, group: &str) -> Vec<ProcId> {
     let mut receivers: Vec<ProcId> = Vec::new();
     for event in step.events() {
         let EventKind::Sent { to, frame: Frame::Route(RouteOp::Raft(raft)), .. } = &event.kind

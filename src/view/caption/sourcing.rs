@@ -11,7 +11,7 @@ use crate::view::model::caption_builder::CaptionBuilder;
 
 /// The subject of a sentence: a mirror or a stream with sources, the server it is on, and the origin.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct About<'a> {
+pub(super) struct SourcingContext<'a> {
     pub names: Names<'a>,
     pub me: ProcId,
     pub stream: &'a Arc<str>,
@@ -19,16 +19,20 @@ pub(super) struct About<'a> {
     pub kind: Kind,
 }
 
-impl About<'_> {
+impl SourcingContext<'_> {
     /// Adds the subject: "n1, for mirror EU_ORDERS, " or "n1, for analytics, ".
     fn subject(self, out: CaptionBuilder) -> CaptionBuilder {
         let kind = if self.kind == Kind::Mirror { ", for mirror " } else { ", for " };
-        let out = out.who(self.names, self.me).text(kind);
+        let out = out.process(self.names, self.me).text(kind);
         super::note::stream_name(out, self.names, self.me, self.stream).text(", ")
     }
 }
 
-pub(super) fn note(about: About<'_>, out: CaptionBuilder, what: &SourcingNote) -> CaptionBuilder {
+pub(super) fn note(
+    about: SourcingContext<'_>,
+    out: CaptionBuilder,
+    what: &SourcingNote,
+) -> CaptionBuilder {
     match what {
         SourcingNote::Asked => about
             .subject(out)

@@ -38,7 +38,7 @@ fn raft(message: Raft<crate::server::GroupEntry, crate::server::GroupState>) -> 
     let sent =
         raft_message(Names::new(&world), CaptionBuilder::default().text("n3"), &raft, ProcId(0));
     let frame = Frame::Route(RouteOp::Raft(raft.into()));
-    (sent.done().text(), format!("{}{}", what(&frame), contents(&frame)))
+    (sent.build().text(), format!("{}{}", what(&frame), contents(&frame)))
 }
 
 #[test]
@@ -64,8 +64,8 @@ fn an_answer_is_named_by_what_it_says() {
     let says = |message: &Message| {
         let op = ServerOp::Msg { sid: "1".into(), message: message.clone() };
         let sent =
-            server_op(Names::new(&world), CaptionBuilder::default(), &op, ProcId(0)).done().text();
-        (sent, reply(CaptionBuilder::default(), message).done().text(), what(&Frame::Server(op)))
+            server_op(Names::new(&world), CaptionBuilder::default(), &op, ProcId(0)).build().text();
+        (sent, reply(CaptionBuilder::default(), message).build().text(), what(&Frame::Server(op)))
     };
     let cases = [
         (answer(ACK), "has the message as", "ORDERS has it as sequence 3", "the ack"),
@@ -89,7 +89,7 @@ fn an_answer_is_named_by_what_it_says() {
 
 #[test]
 fn the_result_of_a_call_is_told_as_it_is() {
-    let said = |outcome: &Outcome| ended(CaptionBuilder::default(), outcome).done().text();
+    let said = |outcome: &Outcome| ended(CaptionBuilder::default(), outcome).build().text();
     let acked = |acks: &[&'static str]| {
         said(&Outcome::Acked { acks: acks.iter().map(|ack| answer(ack)).collect(), retries: 0 })
     };

@@ -10,18 +10,18 @@ use crate::view::model::Caption;
 use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::Event;
 
-use super::Step;
+use super::HopEvents;
 use super::api_name::api_name;
 use super::frames::{client_op, leaf_op, raft_message, route_op, server_op};
+use super::pulls_and_acks::AckMessage;
 use super::reply::{Reply, kind_of_reply, reply};
-use super::work::Answered;
 
 /// Returns the caption for a sent frame: "checkout sends …".
 pub(super) fn sent(names: Names<'_>, event: &Event) -> Caption {
     let EventKind::Sent { to, frame, .. } = &event.kind else { return Caption::default() };
     let class = Class::of(names.trace(), event).unwrap_or(Class::Protocol);
     let (from, to) = (event.place, *to);
-    let out = CaptionBuilder::about(event.id).class(class).who(names, from);
+    let out = CaptionBuilder::about(event.id).class(class).process(names, from);
     match frame {
         Frame::Client(op) => client_op(names, out, op, to),
         Frame::Server(op) => server_op(names, out, op, to),
@@ -29,32 +29,32 @@ pub(super) fn sent(names: Names<'_>, event: &Event) -> Caption {
         Frame::Route(op) => route_op(names, out, op, to),
         Frame::Leaf(op) => leaf_op(names, out, op, to),
     }
-    .done()
+    .build()
 }
 
 /// Returns the caption for an arrival by itself: "n2 gets orders.new from n1".
 pub(super) fn arrives(names: Names<'_>, event: &Event, sent: EventId) -> Caption {
     let out = CaptionBuilder::about(event.id);
     let Some((sending, _, frame)) = names.sent(sent) else {
-        return out.who(names, event.place).text(" gets something").done();
+        return out.process(names, event.place).text(" gets something").build();
     };
     let class = Class::of(names.trace(), sending).unwrap_or(Class::Protocol);
     let from = sending.place;
     let out = out.class(class);
     if let Frame::Server(ServerOp::Msg { message, .. }) = frame {
-        return reply(out.who(names, event.place), message).done();
+        return reply(out.process(names, event.place), message).build();
     }
-    let out = out.who(names, event.place).text(" gets ");
+    let out = out.process(names, event.place).text(" gets ");
     let out = match subject(frame) {
         Some(subject) => out.message(&subject),
         None => out.text(&what(frame)),
     };
-    out.text(" from ").who(names, from).text(contents(frame)).done()
+    out.text(" from ").process(names, from).text(contents(frame)).build()
 }
 
 /// Returns the caption for an arrival and the receiver's next action: "n2 routes it to n1, the leader of
 /// ORDERS".
-pub(super) fn arrived(step: Step<'_>, event: &Event, sent: EventId) -> Caption {
+pub(super) fn arrived(step: HopEvents<'_>, event: &Event, sent: EventId) -> Caption {
     let names = step.names;
     let next = step.events().find(|next| {
         matches!(&next.kind, EventKind::Sent { frame, .. }
@@ -72,22 +72,22 @@ pub(super) fn arrived(step: Step<'_>, event: &Event, sent: EventId) -> Caption {
 pub(super) fn lost(names: Names<'_>, event: &Event, sent: EventId, reason: DropReason) -> Caption {
     let out = CaptionBuilder::about(event.id).fault();
     let Some((sending, _, frame)) = names.sent(sent) else {
-        return out.text("A message is lost").done();
+        return out.text("A message is lost").build();
     };
-    let out = out.who(names, event.place).text(" never gets ");
+    let out = out.process(names, event.place).text(" never gets ");
     let out = match subject(frame) {
         Some(subject) => out.message(&subject),
         None => out.text(&what(frame)),
     };
     out.text(" from ")
-        .who(names, sending.place)
+        .process(names, sending.place)
         .text(match reason {
             DropReason::LinkCut => ": the link is cut",
             DropReason::OneShotFault => ": it was chosen to get lost",
             DropReason::PeerGone if is_down(names, event.place) => ": it is down",
             DropReason::PeerGone => ": it has closed the connection",
         })
-        .done()
+        .build()
 }
 
 /// Returns the caption for a retransmission: "A packet is lost and sent again …".
@@ -95,9 +95,9 @@ pub(super) fn again(names: Names<'_>, event: &Event, times: u32) -> Caption {
     let times = if times == 1 { String::new() } else { format!(" {times} times") };
     CaptionBuilder::about(event.id)
         .text("A packet from ")
-        .who(names, event.place)
+        .process(names, event.place)
         .text(&format!(" is lost{times}. TCP sends it again, so it arrives late"))
-        .done()
+        .build()
 }
 
 fn is_down(names: Names<'_>, process: ProcId) -> bool {
@@ -115,7 +115,7 @@ fn subject(frame: &Frame) -> Option<String> {
         return None;
     };
     match kind_of_reply(message) {
-        Reply::No if Answered::of(message).is_none() => Some(api_name(&message.subject)),
+        Reply::No if AckMessage::of(message).is_none() => Some(api_name(&message.subject)),
         _ => None,
     }
 }
@@ -133,7 +133,7 @@ pub(super) fn contents(frame: &Frame) -> &'static str {
 /// Returns the name of any other frame.
 pub(super) fn what(frame: &Frame) -> String {
     let message = frame.message();
-    if let Some(answered) = message.and_then(Answered::of) {
+    if let Some(answered) = message.and_then(AckMessage::of) {
         return answered.words();
     }
     let name = match frame {

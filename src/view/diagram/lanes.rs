@@ -77,7 +77,7 @@ impl Lanes {
             }
             lanes.lane(names, folded.then_some(cluster), &row, lanes_x, y);
         }
-        lanes.out(names);
+        lanes.describe_heads(names);
         lanes
     }
 
@@ -106,7 +106,7 @@ impl Lanes {
         }
     }
 
-    fn out(&mut self, names: Names<'_>) {
+    fn describe_heads(&mut self, names: Names<'_>) {
         for head in &mut self.heads {
             let lanes = count(head.holds as u64, "lane");
             head.a11y = format!("{} of {}", lanes, names.cluster(head.cluster));
@@ -164,8 +164,13 @@ impl Lanes {
 
     /// Highlights the lanes of the processes for which `hot` returns true, and marks the times in which a
     /// process was down.
-    pub(crate) fn mark(&mut self, hot: impl Fn(ProcId) -> bool, track: &StepIndex, axis: &Axis) {
-        let mut downs = downs(track, axis);
+    pub(crate) fn mark(
+        &mut self,
+        hot: impl Fn(ProcId) -> bool,
+        step_index: &StepIndex,
+        axis: &Axis,
+    ) {
+        let mut downs = downs(step_index, axis);
         for (process, n) in self.index.iter() {
             let Some(lane) = self.lanes.get_mut(*n) else { continue };
             lane.highlighted |= hot(*process);
@@ -195,7 +200,7 @@ fn order(names: Names<'_>) -> Vec<LaneOrder> {
 }
 
 /// Returns the times within the window in which processes were down.
-fn downs(track: &StepIndex, axis: &Axis) -> BTreeMap<ProcId, Vec<(f64, f64)>> {
+fn downs(step_index: &StepIndex, axis: &Axis) -> BTreeMap<ProcId, Vec<(f64, f64)>> {
     let mut downs: BTreeMap<ProcId, Vec<(f64, f64)>> = BTreeMap::new();
     let (from, to) = axis.window();
     let mut since: BTreeMap<ProcId, Time> = BTreeMap::new();
@@ -204,7 +209,7 @@ fn downs(track: &StepIndex, axis: &Axis) -> BTreeMap<ProcId, Vec<(f64, f64)>> {
             downs.entry(process).or_default().push((axis.x(start.max(from)), axis.x(end.min(to))));
         }
     };
-    for life in track.lives() {
+    for life in step_index.lifecycle() {
         if !life.up {
             since.entry(life.process).or_insert(life.at);
         } else if let Some(start) = since.remove(&life.process) {

@@ -17,9 +17,9 @@ use super::base::names::Names;
 use super::base::palette::Token;
 use super::base::traffic_class::Class;
 use super::caption::a11y;
-use super::events::filter::Sight;
+use super::events::filter::Appearance;
 use super::events::related::Related;
-use super::events::step_index::{Item, StepIndex};
+use super::events::step_index::{StepIndex, VisibleEvent};
 use super::layout::labels::LabelPlacer;
 use super::model::LayoutHints;
 use super::model::{
@@ -39,13 +39,13 @@ const SAME: f64 = 3.0;
 
 /// The input of the diagram.
 #[derive(Debug, Clone, Copy)]
-pub struct Scene<'a> {
+pub struct DiagramInput<'a> {
     /// The world at the current moment.
     pub world: &'a World,
     /// The world at the end of the branch.
     pub head: &'a World,
     /// The visible events of the branch.
-    pub track: &'a StepIndex,
+    pub step_index: &'a StepIndex,
     /// The size of the drawing area.
     pub hints: LayoutHints,
     /// The clusters that the user folded or unfolded.
@@ -57,28 +57,28 @@ pub struct Scene<'a> {
 }
 
 /// Draws the diagram.
-pub fn build(scene: Scene<'_>) -> Diagram {
-    let (w, h) = (scene.hints.diagram_width, scene.hints.diagram_height);
+pub fn build(input: DiagramInput<'_>) -> Diagram {
+    let (w, h) = (input.hints.diagram_width, input.hints.diagram_height);
     if w < 200.0 || h < 60.0 {
         return Diagram::default();
     }
-    let (items, truncated) = window(scene);
-    let lanes_x = Lanes::begin(scene.head, w);
-    let axis = axis(scene, items, lanes_x, w - 10.0 - lanes_x);
-    let mut lanes = Lanes::new(scene.head, scene.folds, lanes_x, h);
-    let hot = |process| scene.pointed.process(process) || scene.selected.process(process);
-    lanes.mark(hot, scene.track, &axis);
-    let room = LabelPlacer::new(Rect::new(0.0, 0.0, w, h));
-    let mut drawing = Drawing { scene, axis: &axis, lanes: &lanes, room };
+    let (items, truncated) = window(input);
+    let lanes_x = Lanes::begin(input.head, w);
+    let axis = axis(input, items, lanes_x, w - 10.0 - lanes_x);
+    let mut lanes = Lanes::new(input.head, input.folds, lanes_x, h);
+    let hot = |process| input.pointed.process(process) || input.selected.process(process);
+    lanes.mark(hot, input.step_index, &axis);
+    let placer = LabelPlacer::new(Rect::new(0.0, 0.0, w, h));
+    let mut drawing = Drawing { input, axis: &axis, lanes: &lanes, placer };
     for lane in &lanes.lanes {
-        drawing.room.take(lane.name.rect());
-        drawing.room.take(Rect::new(lanes_x, lane.y - 1.0, w, 2.0));
+        drawing.placer.take(lane.name.rect());
+        drawing.placer.take(Rect::new(lanes_x, lane.y - 1.0, w, 2.0));
     }
     // A gap without its length looks like a short one.
     let idle_gaps = drawing.idle_gaps();
     let (arrows, more_arrows) = drawing.arrows(items);
     let (marks, more_marks) = drawing.marks(items);
-    let ticks = ticks(&axis, axis.x(scene.world.now()));
+    let ticks = ticks(&axis, axis.x(input.world.now()));
     let left_out = more_arrows + more_marks;
     let truncated = match (left_out, truncated) {
         (0, 0) => None,
@@ -99,7 +99,7 @@ pub fn build(scene: Scene<'_>) -> Diagram {
     Diagram {
         view: Rect::new(0.0, 0.0, w, h),
         lanes_x,
-        cursor_x: axis.x(scene.world.now()),
+        cursor_x: axis.x(input.world.now()),
         window: axis.window(),
         lanes: lanes.lanes,
         folds: lanes.heads,
@@ -113,22 +113,22 @@ pub fn build(scene: Scene<'_>) -> Diagram {
 }
 
 /// Returns the visible events around the cursor, and the number before them.
-fn window<'a>(scene: Scene<'a>) -> (&'a [Item], usize) {
-    let items = scene.track.items();
-    let here = EventId(scene.world.sim().trace().len());
+fn window<'a>(input: DiagramInput<'a>) -> (&'a [VisibleEvent], usize) {
+    let items = input.step_index.items();
+    let here = EventId(input.world.sim().trace().len());
     let cursor = items.partition_point(|item| item.event < here);
     let from = cursor.saturating_sub(BEFORE);
     let to = (cursor + AFTER).min(items.len());
     (items.get(from..to).unwrap_or_default(), from)
 }
 
-fn axis(scene: Scene<'_>, items: &[Item], x0: f64, width: f64) -> Axis {
+fn axis(input: DiagramInput<'_>, items: &[VisibleEvent], x0: f64, width: f64) -> Axis {
     let mut times: Vec<Time> = items.iter().map(|item| item.at).collect();
-    let trace = scene.head.sim().trace();
+    let trace = input.head.sim().trace();
     // The arrival of a frame in flight is part of the picture as well.
     let mut spans: Vec<(Time, Time)> = Vec::new();
     for item in items {
-        let Sight::Leaves(_) = item.sight else { continue };
+        let Appearance::Leaves(_) = item.appearance else { continue };
         let Some(EventKind::Sent { arrives, .. }) = trace.get(item.event).map(|e| &e.kind) else {
             continue;
         };
@@ -143,27 +143,27 @@ fn axis(scene: Scene<'_>, items: &[Item], x0: f64, width: f64) -> Axis {
         (Some(a), Some(b)) => !spans.iter().any(|(from, to)| from < b && to > a),
         _ => false,
     };
-    Axis::new(&times, idle, scene.world.now(), x0, width)
+    Axis::new(&times, idle, input.world.now(), x0, width)
 }
 
 /// Shared state for drawing arrows and marks.
 struct Drawing<'a> {
-    scene: Scene<'a>,
+    input: DiagramInput<'a>,
     axis: &'a Axis,
     lanes: &'a Lanes,
-    room: LabelPlacer,
+    placer: LabelPlacer,
 }
 
 impl Drawing<'_> {
     /// Returns whether an event is related to the selected thing or the one under the pointer.
     fn is_highlighted(&self, event: EventId) -> bool {
-        let names = Names::new(self.scene.head);
-        self.scene.selected.event(names, event) || self.scene.pointed.event(names, event)
+        let names = Names::new(self.input.head);
+        self.input.selected.event(names, event) || self.input.pointed.event(names, event)
     }
 
     /// Returns the frames sent in the window, and the number left out.
-    fn arrows(&mut self, items: &[Item]) -> (Vec<Arrow>, usize) {
-        let trace = self.scene.head.sim().trace();
+    fn arrows(&mut self, items: &[VisibleEvent]) -> (Vec<Arrow>, usize) {
+        let trace = self.input.head.sim().trace();
         // The outcome of each frame, as far as the branch goes.
         let mut ends: BTreeMap<EventId, (Time, ArrowState, EventId)> = BTreeMap::new();
         for item in items {
@@ -179,7 +179,7 @@ impl Drawing<'_> {
             }
         }
         let mut sent: BTreeSet<EventId> = ends.keys().copied().collect();
-        let leaves = |item: &&Item| matches!(item.sight, Sight::Leaves(_));
+        let leaves = |item: &&VisibleEvent| matches!(item.appearance, Appearance::Leaves(_));
         sent.extend(items.iter().filter(leaves).map(|item| item.event));
         let mut arrows: Vec<Arrow> = Vec::new();
         let mut left_out = 0;
@@ -202,8 +202,8 @@ impl Drawing<'_> {
         let EventKind::Sent { to, arrives, .. } = &event.kind else { return None };
         let (from_lane, y0) = self.lanes.of(event.place)?;
         let (to_lane, y1) = self.lanes.of(*to)?;
-        let here = self.scene.world.sim().trace().len();
-        let now = self.scene.world.now();
+        let here = self.input.world.sim().trace().len();
+        let now = self.input.world.now();
         let future = event.id.0 >= here;
         // A frame that arrives after the current moment is still under way.
         let end = end.filter(|(.., id)| future || id.0 < here);
@@ -222,10 +222,10 @@ impl Drawing<'_> {
             }
             ArrowState::Arrived | ArrowState::Dropped => Point::new(self.axis.x(until), y1),
         };
-        if !self.axis.shows(a.x) || b.x > self.scene.hints.diagram_width + 40.0 {
+        if !self.axis.shows(a.x) || b.x > self.input.hints.diagram_width + 40.0 {
             return None;
         }
-        let names = Names::new(self.scene.head);
+        let names = Names::new(self.input.head);
         Some(Arrow {
             sent: event.id,
             from_lane,
@@ -245,7 +245,7 @@ impl Drawing<'_> {
 
     /// Labels arrows where there is room: highlighted ones and the most interesting classes first.
     fn label_arrows(&mut self, arrows: &mut [Arrow]) {
-        let trace = self.scene.head.sim().trace();
+        let trace = self.input.head.sim().trace();
         let mut order: Vec<usize> = (0..arrows.len()).collect();
         order.sort_by_key(|&n| {
             arrows
@@ -285,19 +285,19 @@ impl Drawing<'_> {
                 }
             };
             let places = [0.5, 0.3, 0.7, 0.2, 0.8];
-            arrow.label = places.into_iter().find_map(|t| self.room.label(label(t)));
+            arrow.label = places.into_iter().find_map(|t| self.placer.label(label(t)));
         }
     }
 
     /// Returns the marks on lanes in the window, and the number left out.
-    fn marks(&mut self, items: &[Item]) -> (Vec<Mark>, usize) {
-        let names = Names::new(self.scene.head);
-        let here = self.scene.world.sim().trace().len();
+    fn marks(&mut self, items: &[VisibleEvent]) -> (Vec<Mark>, usize) {
+        let names = Names::new(self.input.head);
+        let here = self.input.world.sim().trace().len();
         let mut marks: Vec<Mark> = Vec::new();
         let mut left_out = 0;
         let mut copies = BTreeSet::new();
         for item in items.iter().rev() {
-            let Sight::Mark(kind, _) = item.sight else { continue };
+            let Appearance::Mark(kind, _) = item.appearance else { continue };
             let Some(event) = names.event(item.event) else { continue };
             let Some((lane, y)) = self.lanes.of(event.place) else { continue };
             let x = self.axis.x(item.at);
@@ -315,7 +315,7 @@ impl Drawing<'_> {
             }
             let tone = kind.tone();
             let label = mark_text(event).and_then(|text| {
-                self.room.label(Label {
+                self.placer.label(Label {
                     text,
                     at: Point::new(x + 6.0, y - 6.0),
                     anchor: Anchor::Start,
@@ -345,12 +345,12 @@ impl Drawing<'_> {
         for (x, w, span) in &self.axis.idle_gaps {
             let label = Label {
                 text: span.to_string(),
-                at: Point::new(x + w / 2.0, self.scene.hints.diagram_height - 4.0),
+                at: Point::new(x + w / 2.0, self.input.hints.diagram_height - 4.0),
                 anchor: Anchor::Middle,
                 style: TextStyle::SmallMono,
                 tone: Token::Faint,
             };
-            idle_gaps.push(IdleGap { x: *x, w: *w, label: self.room.label(label) });
+            idle_gaps.push(IdleGap { x: *x, w: *w, label: self.placer.label(label) });
         }
         idle_gaps
     }

@@ -48,7 +48,7 @@ impl Filter {
 
 /// The visible side of an event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Sight {
+pub enum Appearance {
     /// A frame leaves.
     Leaves(Class),
     /// A frame arrives.
@@ -60,7 +60,7 @@ pub enum Sight {
     Mark(MarkKind, bool),
 }
 
-impl Sight {
+impl Appearance {
     /// Returns the visible side of an event, whether it is shown or not; none if there is nothing to see.
     pub fn of(trace: &Trace<Node>, event: &Event) -> Option<Self> {
         let class = |sent| trace.get(sent).and_then(|sent| Class::of(trace, sent));

@@ -13,7 +13,7 @@ use crate::view::model::MarkKind;
 
 /// The description of a kind of event.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Row {
+pub(crate) struct KindInfo {
     /// Its name, in one to three words, for lists of events.
     pub name: &'static str,
     /// Its weight, from 0 to 100: the event with the highest weight describes the step it is in.
@@ -37,15 +37,15 @@ const fn part(kind: MarkKind) -> Option<(MarkKind, bool)> {
 /// A row of the table: name, weight, mark, and `milestone` if it can be one.
 macro_rules! row {
     ($name:literal, $weight:literal, $mark:expr) => {
-        const { &Row { name: $name, weight: $weight, mark: $mark, milestone: false } }
+        const { &KindInfo { name: $name, weight: $weight, mark: $mark, milestone: false } }
     };
     ($name:literal, $weight:literal, $mark:expr, milestone) => {
-        const { &Row { name: $name, weight: $weight, mark: $mark, milestone: true } }
+        const { &KindInfo { name: $name, weight: $weight, mark: $mark, milestone: true } }
     };
 }
 
 /// Returns the row of an event. What is sent has no mark here: it is shown as an arrow, by its class.
-pub(crate) fn of(event: &Event) -> &'static Row {
+pub(crate) fn of(event: &Event) -> &'static KindInfo {
     use MarkKind::{Fault, Healed, Input};
     match &event.kind {
         EventKind::Started => row!("started", 66, step(Healed), milestone),
@@ -74,7 +74,7 @@ pub(crate) fn of(event: &Event) -> &'static Row {
     }
 }
 
-fn of_server(note: &server::Note) -> &'static Row {
+fn of_server(note: &server::Note) -> &'static KindInfo {
     use MarkKind::{Committed, Elected, Election, Fault, Refused, Stored, Stream};
     use server::Note;
     match note {
@@ -114,7 +114,7 @@ fn of_server(note: &server::Note) -> &'static Row {
     }
 }
 
-const fn of_consumer(what: &ConsumerNote) -> &'static Row {
+const fn of_consumer(what: &ConsumerNote) -> &'static KindInfo {
     use MarkKind::{Refused, Stream};
     match what {
         ConsumerNote::Created => row!("consumer created", 79, part(Stream)),
@@ -136,7 +136,7 @@ const fn of_consumer(what: &ConsumerNote) -> &'static Row {
     }
 }
 
-const fn of_sourcing(what: &SourcingNote) -> &'static Row {
+const fn of_sourcing(what: &SourcingNote) -> &'static KindInfo {
     use MarkKind::{Refused, Stream};
     match what {
         SourcingNote::Asked => row!("asks its origin", 77, None),
@@ -151,7 +151,7 @@ const fn of_sourcing(what: &SourcingNote) -> &'static Row {
     }
 }
 
-fn of_client(note: &client::Note) -> &'static Row {
+fn of_client(note: &client::Note) -> &'static KindInfo {
     use MarkKind::{Done, Fault, Healed, Refused};
     use client::Note;
     match note {

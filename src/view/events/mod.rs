@@ -2,8 +2,8 @@
 
 pub mod filter;
 pub(crate) mod kinds;
+pub mod message_trace;
 pub(crate) mod milestone;
 pub(crate) mod related;
 pub(crate) mod step_index;
-pub mod traced;
 pub mod wire;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::kernel::{EventId, EventKind, ProcId};
 use crate::world::World;
 
-use super::traced;
+use super::message_trace;
 use crate::view::base::entity::Entity;
 use crate::view::base::names::Names;
 use crate::view::query::causes::root;
@@ -74,8 +74,8 @@ impl Related {
 
     /// Adds the path of the message that a client has just traced, as far as it has come.
     pub fn add_traced(&mut self, names: Names<'_>) {
-        let Some(began) = traced::last(names.world()) else { return };
-        for part in traced::since(names, began) {
+        let Some(began) = message_trace::last(names.world()) else { return };
+        for part in message_trace::since(names, began) {
             self.processes.insert(part.at);
             for other in part.to.iter().copied().chain(part.from) {
                 self.processes.insert(other);

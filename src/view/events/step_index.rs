@@ -1,4 +1,4 @@
-//! The track: the steps of a branch, and the visible events between them. It grows with the branch; looking
+//! The index of the steps of a branch, and the visible events between them. It grows with the branch; looking
 //! at the past only reads it.
 //!
 //! A position of history is one thing the engine did; most are of no interest (heartbeats). A *hop* is a
@@ -8,7 +8,7 @@
 use crate::kernel::{EventId, EventKind, ProcId, Time};
 use crate::world::{Event, World};
 
-use super::filter::{Filter, Sight};
+use super::filter::{Appearance, Filter};
 use super::milestone::is_milestone;
 use crate::view::base::traffic_class::Class;
 
@@ -35,18 +35,18 @@ pub struct Hop {
 
 /// A visible event in the diagram.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Item {
+pub struct VisibleEvent {
     /// The event.
     pub event: EventId,
     /// The time.
     pub at: Time,
     /// The visible side of the event.
-    pub sight: Sight,
+    pub appearance: Appearance,
 }
 
 /// The stop or start of a process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Life {
+pub struct LifecycleEvent {
     /// The event.
     pub event: EventId,
     /// The process.
@@ -57,28 +57,28 @@ pub struct Life {
     pub up: bool,
 }
 
-/// The track of a branch.
+/// The index of a branch.
 #[derive(Debug, Clone)]
 pub struct StepIndex {
     start: u64,
     /// The number of events at each position from `start` on.
     events: Vec<u64>,
     hops: Vec<Hop>,
-    items: Vec<Item>,
-    lives: Vec<Life>,
+    items: Vec<VisibleEvent>,
+    lifecycle: Vec<LifecycleEvent>,
     /// The positions of the milestones, in order. They are hops whatever the filter hides.
     milestones: Vec<u64>,
 }
 
 impl StepIndex {
-    /// Creates the track of a branch that begins here.
+    /// Creates the index of a branch that begins here.
     pub fn new(world: &World) -> Self {
         Self {
             start: world.position(),
             events: vec![world.sim().trace().len()],
             hops: Vec::new(),
             items: Vec::new(),
-            lives: Vec::new(),
+            lifecycle: Vec::new(),
             milestones: Vec::new(),
         }
     }
@@ -99,7 +99,7 @@ impl StepIndex {
         if is_milestone(world, EventId(before), EventId(now), scripted) {
             self.milestones.push(world.position());
         }
-        self.look(world, filter, world.position(), before, now)
+        self.index_events(world, filter, world.position(), before, now)
     }
 
     /// Returns the events at the newest position, visible or not; none if there were none.
@@ -118,23 +118,23 @@ impl StepIndex {
         })
     }
 
-    /// Rebuilds the track with another filter. `head` is the end of the branch.
+    /// Rebuilds the index with another filter. `head` is the end of the branch.
     pub fn refilter(&mut self, head: &World, filter: &Filter) {
         self.hops.clear();
         self.items.clear();
-        self.lives.clear();
+        self.lifecycle.clear();
         let events = std::mem::take(&mut self.events);
         for (place, pair) in events.windows(2).enumerate() {
             if let &[before, now] = pair
                 && before < now
             {
-                self.look(head, filter, self.start + place as u64 + 1, before, now);
+                self.index_events(head, filter, self.start + place as u64 + 1, before, now);
             }
         }
         self.events = events;
     }
 
-    /// Returns the track of a branch that leaves this one at a position.
+    /// Returns the index of a branch that leaves this one at a position.
     pub fn fork(&self, position: u64) -> Self {
         let mut fork = self.clone();
         let known = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
@@ -142,7 +142,7 @@ impl StepIndex {
         let end = EventId(fork.events.last().copied().unwrap_or(0));
         fork.milestones.truncate(self.milestones.partition_point(|at| *at <= position));
         fork.hops.truncate(self.hops.partition_point(|hop| hop.position <= position));
-        fork.lives.truncate(self.lives.partition_point(|life| life.event < end));
+        fork.lifecycle.truncate(self.lifecycle.partition_point(|life| life.event < end));
         fork.items.truncate(self.items.partition_point(|item| item.event < end));
         fork
     }
@@ -158,7 +158,7 @@ impl StepIndex {
     }
 
     /// Returns the visible events, in order.
-    pub fn items(&self) -> &[Item] {
+    pub fn items(&self) -> &[VisibleEvent] {
         &self.items
     }
 
@@ -168,8 +168,8 @@ impl StepIndex {
     }
 
     /// Returns the stops and starts of processes, in order.
-    pub fn lives(&self) -> &[Life] {
-        &self.lives
+    pub fn lifecycle(&self) -> &[LifecycleEvent] {
+        &self.lifecycle
     }
 
     /// Returns the position just after an event.
@@ -178,7 +178,7 @@ impl StepIndex {
     }
 
     /// Records the events of a position.
-    fn look(
+    fn index_events(
         &mut self,
         world: &World,
         filter: &Filter,
@@ -205,19 +205,21 @@ impl StepIndex {
             {
                 let up = matches!(event.kind, EventKind::Started);
                 let (event, process, at) = (event.id, event.place, event.at);
-                self.lives.push(Life { event, process, at, up });
+                self.lifecycle.push(LifecycleEvent { event, process, at, up });
             }
-            let Some(sight) = Sight::of(trace, event).filter(|sight| sight.is_shown(filter)) else {
+            let Some(appearance) =
+                Appearance::of(trace, event).filter(|appearance| appearance.is_shown(filter))
+            else {
                 continue;
             };
-            self.items.push(Item { event: event.id, at: event.at, sight });
-            class = class.into_iter().chain(sight.class()).min();
-            if let Sight::Mark(kind, _) = sight {
+            self.items.push(VisibleEvent { event: event.id, at: event.at, appearance });
+            class = class.into_iter().chain(appearance.class()).min();
+            if let Appearance::Mark(kind, _) = appearance {
                 use crate::view::model::MarkKind;
                 input |= kind == MarkKind::Input;
                 fault |= matches!(kind, MarkKind::Fault | MarkKind::Healed);
             }
-            if sight.is_step(filter) {
+            if appearance.is_step(filter) {
                 hop = Some(at(event));
             }
         }

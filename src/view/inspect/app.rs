@@ -292,7 +292,7 @@ fn connection(names: Names<'_>, client: &Client) -> Section {
 /// Describes a call in a few words.
 pub(super) fn call_text(call: &Call) -> String {
     let caption = describe_call(CaptionBuilder::default(), call);
-    caption.done().text().trim().trim_end_matches('.').to_owned()
+    caption.build().text().trim().trim_end_matches('.').to_owned()
 }
 
 fn state_text(op: &OpRecord) -> String {

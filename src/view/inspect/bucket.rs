@@ -12,7 +12,7 @@ use crate::view::query::stream_content::{self, Stream};
 use crate::world::bucket::{Bucket, Key};
 use crate::world::{Replica, StreamView};
 
-use super::held;
+use super::entries;
 use super::parts::{badge, row, stat, table};
 
 /// The highest number of characters shown of a value.
@@ -45,7 +45,7 @@ pub(super) fn sections(
     };
     let losses = Loss::all(names, view.name, &bucket);
     let lost = (!losses.is_empty()).then(|| lost(names, &losses));
-    held::sections(names, view, holdings, lost, bucket.left_out)
+    entries::sections(names, view, holdings, lost, bucket.left_out)
 }
 
 fn holding(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) -> StoredEntry {
@@ -60,7 +60,7 @@ fn holding(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) 
         };
         let word = told::word(revision);
         EntryCell {
-            entity: held::message(view, number),
+            entity: entries::message(view, number),
             text: word.map_or_else(|| number.to_string(), |word| format!("{word} {number}")),
             kind,
             a11y: match word {

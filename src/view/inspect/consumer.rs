@@ -56,7 +56,7 @@ pub(super) fn inspect(
                     state(names, &view, &info, owner),
                 ],
             },
-            Tab { name: "Ack pending", sections: vec![out(names, cluster, stream, &view)] },
+            Tab { name: "Ack pending", sections: vec![ack_pending(names, cluster, stream, &view)] },
             Tab { name: "Pulls", sections: vec![pulls(names, &view)] },
             Tab { name: "Raft", sections: raft(names, &view, rows) },
             Tab { name: "Config", sections: vec![config(&info.config)] },
@@ -167,7 +167,12 @@ fn state(names: Names<'_>, view: &ConsumerView<'_>, info: &ConsumerInfo, owner: 
 }
 
 /// Returns the messages waiting for an ack.
-fn out(names: Names<'_>, cluster: usize, stream: &Arc<str>, view: &ConsumerView<'_>) -> Section {
+fn ack_pending(
+    names: Names<'_>,
+    cluster: usize,
+    stream: &Arc<str>,
+    view: &ConsumerView<'_>,
+) -> Section {
     let now = names.world().now();
     let owner = names.world().stream(cluster, stream);
     let content = owner.as_ref().and_then(|s| s.best()).map(|best| best.stream);

@@ -10,7 +10,7 @@ use crate::view::query::stream_content::{self, Stream};
 use crate::world::bucket::{Object, ObjectStore, Upload};
 use crate::world::{Replica, StreamView};
 
-use super::held;
+use super::entries;
 use super::parts::{badge, fact, stat};
 
 /// The highest number of chunks shown for an object.
@@ -44,7 +44,7 @@ pub(super) fn sections(
         more: all.saturating_sub(most),
         empty: "No objects. To add one, press Put object.",
     };
-    held::sections(names, view, holdings, None, store.left_out)
+    entries::sections(names, view, holdings, None, store.left_out)
 }
 
 fn holding(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> StoredEntry {
@@ -56,7 +56,7 @@ fn holding(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> StoredEn
     };
     let seq = object.meta.seq;
     cells.push(EntryCell {
-        entity: held::message(view, seq),
+        entity: entries::message(view, seq),
         text: format!("{text} {seq}"),
         kind,
         a11y: format!("{}: {text} {seq}, {what}", object.name),
@@ -125,7 +125,7 @@ fn chunk_cells(
     kind: CellKind,
 ) -> Vec<EntryCell> {
     let cell = |(n, seq): (usize, &u64)| EntryCell {
-        entity: held::message(view, *seq),
+        entity: entries::message(view, *seq),
         text: seq.to_string(),
         kind,
         a11y: format!("{name}: chunk {} of {}, sequence {seq}", n + 1, chunks.len()),

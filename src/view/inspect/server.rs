@@ -6,7 +6,7 @@ use crate::kernel::{ProcId, Span, Time};
 use crate::server::Server;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{brief, grouped};
-use crate::view::base::names::{GroupOf, Names};
+use crate::view::base::names::{GroupOwner, Names};
 use crate::view::base::palette::Token;
 use crate::view::model::{Inspection, Row, Section, Tab};
 use crate::view::query::stream_content;
@@ -125,10 +125,10 @@ fn groups(names: Names<'_>, server: &Server, process: ProcId) -> Section {
     let state = names.world().sim().state(process);
     let rows = server.groups().map(|(name, raft)| {
         let of = match names.group(name, process) {
-            GroupOf::Meta => "meta".to_owned(),
-            GroupOf::Stream { name, .. } => name.to_string(),
-            GroupOf::Consumer { stream, name, .. } => format!("{stream} > {name}"),
-            GroupOf::Gone => name.to_string(),
+            GroupOwner::Meta => "meta".to_owned(),
+            GroupOwner::Stream { name, .. } => name.to_string(),
+            GroupOwner::Consumer { stream, name, .. } => format!("{stream} > {name}"),
+            GroupOwner::Gone => name.to_string(),
         };
         Row {
             tone: raft.is_leader().then_some(Token::Deliver),

@@ -19,7 +19,7 @@ const INSIDE: f64 = 8.0;
 
 /// An end of a line: in a panel, at its left or its right.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Stop {
+pub(crate) struct Endpoint {
     /// The index of the panel.
     pub(crate) panel: usize,
     /// The ends at the left and at the right.
@@ -28,19 +28,19 @@ pub(crate) struct Stop {
 
 /// The room between panels.
 #[derive(Debug, Clone)]
-pub(crate) struct Ways<'a> {
+pub(crate) struct EdgeRouter<'a> {
     view: Rect,
     /// The panels, each with the apps above it.
     walls: &'a [Rect],
 }
 
-impl<'a> Ways<'a> {
+impl<'a> EdgeRouter<'a> {
     pub(crate) fn new(view: Rect, walls: &'a [Rect]) -> Self {
         Self { view, walls }
     }
 
     /// Returns the best line between two stops. Lines with different `lane`s are parallel.
-    pub(crate) fn between(&self, from: Stop, to: Stop, lane: usize) -> Vec<Point> {
+    pub(crate) fn between(&self, from: Endpoint, to: Endpoint, lane: usize) -> Vec<Point> {
         let aside = ((lane % 5) as f64 - 2.0) * APART;
         if from.panel == to.panel {
             return within(from.ends[1], to.ends[1], aside);
@@ -166,13 +166,13 @@ mod tests {
 
     const VIEW: Rect = Rect::new(0.0, 0.0, 800.0, 500.0);
 
-    fn stop(panels: &[Rect], panel: usize, y: f64) -> Stop {
+    fn stop(panels: &[Rect], panel: usize, y: f64) -> Endpoint {
         let rect = panels[panel];
-        Stop { panel, ends: [Point::new(rect.x + 18.0, y), Point::new(rect.right() - 18.0, y)] }
+        Endpoint { panel, ends: [Point::new(rect.x + 18.0, y), Point::new(rect.right() - 18.0, y)] }
     }
 
     fn between(panels: &[Rect], a: (usize, f64), b: (usize, f64)) -> Vec<Point> {
-        let ways = Ways::new(VIEW, panels);
+        let ways = EdgeRouter::new(VIEW, panels);
         let way = ways.between(stop(panels, a.0, a.1), stop(panels, b.0, b.1), 2);
         for leg in way.windows(2) {
             assert!(leg[0].x == leg[1].x || leg[0].y == leg[1].y, "{way:?}");
@@ -216,7 +216,7 @@ mod tests {
     fn streams_of_one_panel_are_joined_in_its_margin() {
         let panels = [Rect::new(20.0, 60.0, 760.0, 420.0)];
         for lane in 0..5 {
-            let ways = Ways::new(VIEW, &panels);
+            let ways = EdgeRouter::new(VIEW, &panels);
             let way = ways.between(stop(&panels, 0, 300.0), stop(&panels, 0, 400.0), lane);
             assert_eq!(way.len(), 4);
             assert!((763.0..779.0).contains(&way[1].x), "{way:?}");
@@ -226,7 +226,7 @@ mod tests {
     #[test]
     fn ways_of_different_lanes_do_not_lie_on_each_other() {
         let panels = [Rect::new(20.0, 60.0, 340.0, 420.0), Rect::new(440.0, 60.0, 340.0, 420.0)];
-        let ways = Ways::new(VIEW, &panels);
+        let ways = EdgeRouter::new(VIEW, &panels);
         let mut gaps: Vec<f64> = (0..5)
             .map(|lane| ways.between(stop(&panels, 0, 300.0), stop(&panels, 1, 400.0), lane)[1].x)
             .collect();

@@ -1,7 +1,7 @@
 //! Places for labels: the first label keeps its place, a later one gets a free place or none.
 //!
 //! Labels are placed in the order of their importance; one that would cover something is left out of the
-//! frame (it is still in the inspector).
+//! picture (it is still in the inspector).
 
 use crate::view::base::palette::Token;
 use crate::view::model::{Anchor, Label, Pill, Point, Rect, TextStyle};
@@ -14,7 +14,7 @@ pub(crate) struct LabelPlacer {
 }
 
 impl LabelPlacer {
-    /// Creates an empty room.
+    /// Creates a placer with everything free.
     pub(crate) fn new(bounds: Rect) -> Self {
         Self { bounds, taken: Vec::new() }
     }
@@ -25,7 +25,7 @@ impl LabelPlacer {
     }
 
     /// Takes the place of an existing label.
-    pub(crate) fn taken_by(&mut self, label: Option<&Label>) {
+    pub(crate) fn take_label(&mut self, label: Option<&Label>) {
         self.taken.extend(label.map(Label::rect));
     }
 
@@ -123,7 +123,7 @@ mod tests {
 
     #[test]
     fn a_later_label_gives_way() {
-        let mut room = LabelPlacer::new(Rect::new(0.0, 0.0, 200.0, 100.0));
+        let mut placer = LabelPlacer::new(Rect::new(0.0, 0.0, 200.0, 100.0));
         let at = |x| Label {
             text: "ORDERS".into(),
             at: Point::new(x, 50.0),
@@ -131,16 +131,16 @@ mod tests {
             style: TextStyle::Mono,
             tone: Token::Text,
         };
-        assert!(room.label(at(10.0)).is_some());
-        assert!(room.label(at(20.0)).is_none());
-        assert!(room.label(at(100.0)).is_some());
-        assert!(room.label(at(190.0)).is_none(), "it would leave the view");
+        assert!(placer.label(at(10.0)).is_some());
+        assert!(placer.label(at(20.0)).is_none());
+        assert!(placer.label(at(100.0)).is_some());
+        assert!(placer.label(at(190.0)).is_none(), "it would leave the view");
     }
 
     #[test]
     fn a_plate_goes_where_there_is_room() {
-        let mut room = LabelPlacer::new(Rect::new(0.0, 0.0, 100.0, 100.0));
-        let first = room.plate(Point::new(90.0, 50.0), "seq 5", Token::Text);
+        let mut placer = LabelPlacer::new(Rect::new(0.0, 0.0, 100.0, 100.0));
+        let first = placer.plate(Point::new(90.0, 50.0), "seq 5", Token::Text);
         assert!(first.is_some_and(|pill| pill.rect.right() < 90.0), "left of it");
         let mut tiny = LabelPlacer::new(Rect::new(0.0, 0.0, 20.0, 20.0));
         assert!(tiny.plate(Point::new(10.0, 10.0), "orders.new", Token::Text).is_none());

@@ -8,17 +8,17 @@
 //! in full, all are summaries; the user can fold and unfold each.
 
 pub(crate) mod edges;
+mod full;
 pub(crate) mod labels;
-mod places;
+mod slots;
 mod summary;
-mod whole;
 
 use super::model::LayoutHints;
 use super::model::{Point, Rect};
 
-use places::ClusterSlots;
-pub(crate) use places::{Row, Side, Slots};
-pub(crate) use whole::TAPE;
+pub(crate) use full::TAPE;
+use slots::ClusterSlots;
+pub(crate) use slots::{Row, Side, Slots};
 
 /// A stage is small if it is narrower and lower than this.
 const SMALL: (f64, f64) = (520.0, 380.0);
@@ -73,7 +73,7 @@ impl Layout {
         let (w, h) = (hints.width.max(240.0), hints.height.max(200.0));
         let room = Rect::new(0.0, 0.0, w, h);
         let all: Vec<&ClusterSlots> = places.clusters.iter().collect();
-        let whole = Self::around(whole::grid(&all, room, all.len() < 2), room);
+        let whole = Self::around(full::grid(&all, room, all.len() < 2), room);
         if all.len() < 2 {
             return whole;
         }
@@ -151,13 +151,13 @@ fn mixed(all: &[&ClusterSlots], folded: &[bool], room: Rect) -> Vec<ClusterLayou
     }
     let (large, small) = if room.w >= BESIDE {
         let side = summary::side(shut.len(), room);
-        let large = whole::grid(&open, Rect { w: room.w - side, ..room }, false);
+        let large = full::grid(&open, Rect { w: room.w - side, ..room }, false);
         let x = (room.w - side).max(extent(&large).0 + pad(room.w));
         let small = summary::grid(&shut, Rect { x, w: side, ..room });
         (large, small)
     } else {
         let below = summary::below(&shut, room);
-        let large = whole::grid(&open, Rect { h: (room.h - below).max(0.0), ..room }, false);
+        let large = full::grid(&open, Rect { h: (room.h - below).max(0.0), ..room }, false);
         let y = extent(&large).1;
         let small = summary::grid(&shut, Rect { y, h: below, ..room });
         (large, small)

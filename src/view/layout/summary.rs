@@ -1,7 +1,7 @@
 //! Clusters drawn as summaries: a line with the name, small servers, the icons of apps, and a line for each
 //! stream.
 
-use super::places::ClusterSlots;
+use super::slots::ClusterSlots;
 use super::{ClusterLayout, EDGE, FOLD, Point, Rect, in_order, order, pad};
 
 /// The heights of a summary's first line, of its servers with their crowns, and of the space at its bottom.

@@ -1,6 +1,6 @@
 //! The contents of the lesson panel, from a lesson being played and the world on the stage.
 
-mod deeds;
+mod actions;
 
 use super::base::entity::Entity;
 use crate::lesson::model::{Goal, Panel};
@@ -13,7 +13,7 @@ use super::model::lesson::{
     AskView, ChoiceView, GoalView, LessonItem, LessonView, NextStep, Panels, StepDot, Verdict,
     WordsView,
 };
-use deeds::doing;
+use actions::describe;
 
 /// Returns the panel of a lesson in this world.
 pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
@@ -46,12 +46,12 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
         trouble: Vec::new(),
     };
     let Some(step) = lesson.steps.get(here) else { return view };
-    let scene = Scene { play, world };
+    let cx = PanelContext { play, world };
     let here = play.here();
-    for (n, standing) in play.items() {
+    for (n, state) in play.items() {
         let Some(item) = step.items.get(n) else { continue };
         let before = view.items.len();
-        scene.add(&mut view, n, &item.part, &standing);
+        cx.add(&mut view, n, &item.part, &state);
         if view.items.len() > before {
             if here.is_some_and(|here| n <= here) {
                 view.here = Some(before);
@@ -59,7 +59,7 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
             // An open question or task, or else the newest item.
             view.attend = Some(before);
         }
-        if let ItemState::Failed(why) = standing {
+        if let ItemState::Failed(why) = state {
             view.trouble.push(why);
         }
     }
@@ -92,19 +92,19 @@ fn next_step(play: &Playthrough) -> NextStep {
     }
 }
 
-struct Scene<'a> {
+struct PanelContext<'a> {
     play: &'a Playthrough,
     world: &'a World,
 }
 
-impl Scene<'_> {
-    fn add(&self, view: &mut LessonView, n: usize, part: &Part, standing: &ItemState) {
+impl PanelContext<'_> {
+    fn add(&self, view: &mut LessonView, n: usize, part: &Part, state: &ItemState) {
         let item = match part {
             Part::Prose(Block::Paragraph(words)) => LessonItem::Paragraph(self.words(words)),
             Part::Prose(Block::List(points)) => {
                 LessonItem::List(points.iter().map(|words| self.words(words)).collect())
             }
-            Part::Do(actions) => match actions.iter().filter_map(doing).collect::<Vec<_>>() {
+            Part::Do(actions) => match actions.iter().filter_map(describe).collect::<Vec<_>>() {
                 none if none.is_empty() => return,
                 actions => LessonItem::Actions(actions),
             },
@@ -112,7 +112,7 @@ impl Scene<'_> {
                 Some(ask) => LessonItem::Ask(ask),
                 None => return,
             },
-            Part::Goal(goal) => LessonItem::Goal(self.goal(n, goal, standing)),
+            Part::Goal(goal) => LessonItem::Goal(self.goal(n, goal, state)),
             Part::Code(snippets) => {
                 let before = self.play.began();
                 let code = snippets.iter().filter_map(|one| samples::code(one, self.world, before));
@@ -149,13 +149,13 @@ impl Scene<'_> {
         })
     }
 
-    fn goal(&self, n: usize, goal: &Goal, standing: &ItemState) -> GoalView {
+    fn goal(&self, n: usize, goal: &Goal, state: &ItemState) -> GoalView {
         GoalView {
             item: n,
             task: self.words(&goal.task),
             hint: goal.hint.as_ref().map(|hint| self.words(hint)),
-            reached: *standing == ItemState::Over,
-            is_being_done: *standing == ItemState::Current
+            reached: *state == ItemState::Over,
+            is_being_done: *state == ItemState::Current
                 && (self.play.is_doing() || self.play.is_done_unseen(n)),
         }
     }

@@ -4,7 +4,7 @@ use crate::kernel::{EventId, ProcId};
 
 use super::{Caption, CaptionSpan};
 use crate::view::base::entity::Entity;
-use crate::view::base::names::{GroupOf, Names};
+use crate::view::base::names::{GroupOwner, Names};
 use crate::view::base::traffic_class::Class;
 
 /// Returns the owner of a generated inbox, whose name means nothing to people; none for other subjects.
@@ -18,17 +18,16 @@ pub fn inbox(subject: &str) -> Option<&'static str> {
     }
 }
 
-/// A sentence being built. It is passed by value with every word, so it is no larger than a pointer: that
-/// makes for much less code.
+/// A sentence being built.
 #[derive(Debug, Clone, Default)]
 pub struct CaptionBuilder {
-    caption: Box<Caption>,
+    caption: Caption,
 }
 
 impl CaptionBuilder {
     /// Creates an empty sentence about an event.
     pub fn about(event: EventId) -> Self {
-        Self { caption: Box::new(Caption { event: Some(event), ..Caption::default() }) }
+        Self { caption: Caption { event: Some(event), ..Caption::default() } }
     }
 
     /// Adds words.
@@ -79,20 +78,20 @@ impl CaptionBuilder {
 
     /// Adds the name of a process.
     #[must_use]
-    pub fn who(self, names: Names<'_>, process: ProcId) -> Self {
+    pub fn process(self, names: Names<'_>, process: ProcId) -> Self {
         self.entity(names.entity(process), &names.name(process))
     }
 
     /// Adds several processes: `n2`, `n2 and n3`.
     #[must_use]
-    pub fn all(mut self, names: Names<'_>, processes: &[ProcId]) -> Self {
+    pub fn processes(mut self, names: Names<'_>, processes: &[ProcId]) -> Self {
         for (n, process) in processes.iter().enumerate() {
             let between = match n {
                 0 => "",
                 n if n + 1 == processes.len() => " and ",
                 _ => ", ",
             };
-            self = self.text(between).who(names, *process);
+            self = self.text(between).process(names, *process);
         }
         self
     }
@@ -108,12 +107,12 @@ impl CaptionBuilder {
     #[must_use]
     pub fn group(self, names: Names<'_>, group: &str, member: ProcId) -> Self {
         match names.group(group, member) {
-            GroupOf::Meta => self.text("the meta group"),
-            GroupOf::Stream { cluster, name } => self.stream(cluster, &name),
-            GroupOf::Consumer { cluster, stream, name } => {
+            GroupOwner::Meta => self.text("the meta group"),
+            GroupOwner::Stream { cluster, name } => self.stream(cluster, &name),
+            GroupOwner::Consumer { cluster, stream, name } => {
                 self.text("consumer ").code(&name).text(" of ").stream(cluster, &stream)
             }
-            GroupOf::Gone => self.text("a group that is gone"),
+            GroupOwner::Gone => self.text("a group that is gone"),
         }
     }
 
@@ -141,8 +140,8 @@ impl CaptionBuilder {
     }
 
     /// Returns the sentence, with a full stop.
-    pub fn done(self) -> Caption {
+    pub fn build(self) -> Caption {
         let full = self.caption.text().ends_with(['.', '!', '?', '…']);
-        if full { *self.caption } else { *self.text(".").caption }
+        if full { self.caption } else { self.text(".").caption }
     }
 }

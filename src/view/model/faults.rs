@@ -40,7 +40,7 @@ pub struct FaultLevels {
     pub choices: Vec<FaultLevel>,
 }
 
-/// A value of a dial.
+/// A level of an adjustable fault.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FaultLevel {
     /// Its label, a word or two: "+1 h", "right".

@@ -50,7 +50,7 @@ pub enum TextStyle {
     SmallMono,
 }
 
-/// A piece of text. A label that would overlap a more important one is left out of the frame.
+/// A piece of text. A label that would overlap a more important one is left out of the picture.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Label {
     /// The words.
@@ -189,7 +189,7 @@ impl Label {
     }
 }
 
-/// The space to draw in, in CSS pixels; coordinates in a frame use the same unit.
+/// The space to draw in, in CSS pixels; coordinates in the view model use the same unit.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct LayoutHints {
     /// Width of the stage.

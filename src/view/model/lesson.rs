@@ -1,4 +1,4 @@
-//! A lesson as plain data: the reader's place, the texts, predictions and tasks, and the film of what just
+//! A lesson as plain data: the reader's place, the texts, predictions and tasks, and the highlights of what just
 //! happened.
 
 use crate::samples::Code;
@@ -61,7 +61,7 @@ pub struct Panels {
     pub wire: bool,
 }
 
-/// The film: the few important moments of what just happened in a lesson.
+/// The highlights: the few important moments of what just happened in a lesson.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct HighlightsView {
     /// The moments, in order.
@@ -76,7 +76,7 @@ pub struct HighlightsView {
     pub done: f64,
 }
 
-/// A moment of a film.
+/// A moment of the highlights.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MomentView {
     /// A description in one to three words.
@@ -138,7 +138,7 @@ pub enum ActionText {
     /// A line at the console.
     Typed(String),
     /// Something else, in words.
-    Said(String),
+    Described(String),
     /// A fault, in words.
     Fault(String),
 }

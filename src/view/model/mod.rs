@@ -1,8 +1,8 @@
-//! A frame: everything the page needs to draw one picture, as plain data. The page computes nothing.
+//! The view model: everything the page needs to draw one picture, as plain data. The page computes nothing.
 //!
 //! The parts that change rarely are behind `Arc` and comparable, so that the page can draw each
 //! from its own memo: [`ViewModel::stage`] changes when something happens, [`ViewModel::motion`] with every
-//! frame while something moves.
+//! animation frame while something moves.
 
 mod app;
 pub mod caption_builder;
@@ -17,11 +17,11 @@ mod inspection;
 mod legend;
 pub mod lesson;
 mod link;
+mod link_sliders;
 mod motion;
+mod playback;
 mod stage;
 mod tape;
-mod transport;
-mod tuner;
 
 use std::sync::Arc;
 
@@ -47,13 +47,13 @@ pub use inspection::{
 };
 pub use legend::{Entry, Legend, Sign};
 pub use link::{LinkKind, LinkLine, LinkState};
+pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS};
 pub use motion::{Motion, Packet, Pulse};
+pub use playback::{BranchInfo, Busy, Milestone, Pace, PlaybackView, ScrubberBar};
 pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
 pub use tape::{Cell, CellKind, Tape};
-pub use transport::{BranchInfo, Busy, Milestone, Pace, PlaybackView, ScrubberBar};
-pub use tuner::{LinkProperty, LinkSliders, SLIDERS};
 
-/// One picture.
+/// Everything the page shows at one moment.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ViewModel {
     /// The topology: clusters, servers, apps, streams, links.
@@ -68,7 +68,7 @@ pub struct ViewModel {
     pub details: Option<Caption>,
     /// The frames sent around this moment as exact protocol lines, oldest first.
     pub wire: Arc<Vec<WireLine>>,
-    /// The transport: playing, time, scrubber, branches.
+    /// The playback bar: playing, time, scrubber, branches.
     pub playback: PlaybackView,
     /// The classes of traffic in this world, for legend and filter, and whether each is shown.
     pub classes: Vec<(Class, bool)>,
@@ -86,7 +86,7 @@ pub struct ViewModel {
     pub hover: Option<Entity>,
     /// The lesson panel, if a lesson is played.
     pub lesson: Option<Arc<LessonView>>,
-    /// The latest events of the lesson, as a film of a few moments.
+    /// The latest events of the lesson, as a few highlights.
     pub highlights: Option<HighlightsView>,
     /// The status line.
     pub status: Status,

@@ -54,7 +54,7 @@ pub enum PlayerCommand {
     Last,
     /// Changes the pace.
     SetPace(Pace),
-    /// Presses the button of an application (see `model::AppButton`).
+    /// Presses the button of an application (see [`crate::view::model::AppButton`]).
     Press(ProcId),
     /// Adds an application of this kind (see [`crate::client::Behaviour::KINDS`]) near the selected thing,
     /// and selects it.

@@ -119,6 +119,9 @@ fn are_streams_idle(world: &World) -> bool {
         let aging = stream.config().is_some_and(|config| {
             config.max_age > 0 && stream_content::state(best.stream).messages > 0
         });
-        stream.leader().is_some() && complete && !aging && !stream_content::runs_out(best.stream)
+        stream.leader().is_some()
+            && complete
+            && !aging
+            && !stream_content::has_message_ttl(best.stream)
     })
 }

@@ -45,7 +45,7 @@ pub fn damaged(stream: &Stream) -> u64 {
 }
 
 /// Returns whether a message has a time to live of its own.
-pub fn runs_out(stream: &Stream) -> bool {
+pub fn has_message_ttl(stream: &Stream) -> bool {
     stream.store().ttls().next().is_some()
 }
 

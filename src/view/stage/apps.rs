@@ -19,7 +19,7 @@ use crate::view::model::{
 use crate::view::query::activity;
 use crate::world::{ClientSpec, Role};
 
-use super::{View, up_state};
+use super::{StageContext, up_state};
 
 /// An app's place.
 #[derive(Debug, Clone, Copy)]
@@ -48,11 +48,15 @@ pub(super) fn places(names: Names<'_>, places: &mut Slots) -> Vec<AppPlace> {
 }
 
 /// Draws all apps.
-pub(super) fn draw(view: View<'_>, room: &mut LabelPlacer, places: &[AppPlace]) -> Vec<AppPill> {
-    places.iter().filter_map(|place| app(view, room, *place)).collect()
+pub(super) fn draw(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    places: &[AppPlace],
+) -> Vec<AppPill> {
+    places.iter().filter_map(|place| app(view, placer, *place)).collect()
 }
 
-fn app(view: View<'_>, room: &mut LabelPlacer, place: AppPlace) -> Option<AppPill> {
+fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Option<AppPill> {
     let world = view.names.world();
     let process = place.process;
     let client = world.client(process);
@@ -61,7 +65,7 @@ fn app(view: View<'_>, room: &mut LabelPlacer, place: AppPlace) -> Option<AppPil
     let folded = view.layout.clusters.get(place.cluster).is_some_and(|cluster| cluster.folded);
     let spec = view.names.spec(process);
     let state = up_state(world.sim().state(process));
-    room.take(rect);
+    placer.take(rect);
     let mut button = spec.and_then(|spec| button(spec, rect, state == UpState::Up));
     if let (Some(button), true) = (&mut button, folded) {
         button.rect = rect.grow(-1.0);
@@ -123,7 +127,7 @@ fn app(view: View<'_>, room: &mut LabelPlacer, place: AppPlace) -> Option<AppPil
         a11y: String::new(),
     };
     if let Some(mark) = &pill.mark {
-        room.take(mark.rect);
+        placer.take(mark.rect);
     }
     let said = client.and_then(activity::words).unwrap_or(does);
     pill.a11y = a11y::app(view.names, &pill, &said);

@@ -20,7 +20,7 @@ use crate::view::query::stream_content::{Stream, get};
 use crate::world::StreamView;
 use crate::world::bucket::{Bucket, Key, Kind, ObjectStore};
 
-use super::View;
+use super::StageContext;
 
 /// The height of a row, and the space above the first and below the last.
 const ROW: f64 = 17.0;
@@ -42,7 +42,7 @@ const NUID: usize = 22;
 pub(super) const LEAST: f64 = 2.0 * ROW + 2.0 * PAD;
 
 /// The drawing of a bucket or store.
-pub(super) struct Drawn {
+pub(super) struct CardDrawing {
     pub(super) card: Card,
     pub(super) cells: Vec<Cell>,
     /// The rows in words.
@@ -82,13 +82,13 @@ fn slots(rect: Rect, wanted: usize) -> Vec<Rect> {
 }
 
 /// Returns the number of keys or objects that fit on a card.
-pub(super) fn room(rect: Rect) -> usize {
+pub(super) fn capacity(rect: Rect) -> usize {
     slots(rect, usize::MAX).len()
 }
 
 /// Returns the keys or objects of a stream, to be placed on its card.
 pub(super) fn drafts(
-    view: View<'_>,
+    view: StageContext<'_>,
     owner: &StreamView<'_>,
     kind: Kind<'_>,
     stream: &Stream,
@@ -101,13 +101,13 @@ pub(super) fn drafts(
 
 /// Draws a card with its rows in this order.
 pub(super) fn draw(
-    view: View<'_>,
+    view: StageContext<'_>,
     owner: &StreamView<'_>,
     kind: Kind<'_>,
     drafts: &[Draft],
     rect: Rect,
     order: &[Row],
-) -> Drawn {
+) -> CardDrawing {
     let noun = match kind {
         Kind::Bucket(_) => "key",
         Kind::Store(_) => "object",
@@ -122,7 +122,7 @@ pub(super) fn draw(
     let events = view.names.trace().len();
     // The last row has the number of those without a row.
     let shown = if there > slots.len() { slots.len().saturating_sub(1) } else { slots.len() };
-    let mut drawn = Drawn { card: Card::default(), cells: Vec::new(), said: String::new() };
+    let mut drawn = CardDrawing { card: Card::default(), cells: Vec::new(), said: String::new() };
     for (slot, row) in slots.iter().zip(&order).take(shown) {
         let gone = Draft {
             name: row.id.clone(),
@@ -148,7 +148,7 @@ pub(super) fn draw(
     drawn
 }
 
-fn bucket(view: View<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draft> {
+fn bucket(view: StageContext<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draft> {
     let bucket = Bucket::of(stream);
     let losses = Loss::all(view.names, owner.name, &bucket);
     let row = |key: &Key| {
@@ -192,7 +192,7 @@ fn is_nuid(id: &str) -> bool {
     id.len() == NUID && id.bytes().all(|letter| letter.is_ascii_alphanumeric())
 }
 
-fn store(view: View<'_>, stream: &Stream) -> Vec<Draft> {
+fn store(view: StageContext<'_>, stream: &Stream) -> Vec<Draft> {
     let began = upload_began(view.names);
     let store = ObjectStore::of(stream);
     let objects = store.objects.iter().map(|object| {
@@ -259,7 +259,13 @@ fn words(text: &str, slot: Rect, x: f64, anchor: Anchor, tone: Token) -> Label {
 }
 
 /// Draws a row: name, cells, value, and at its right the time until it expires.
-fn place(view: View<'_>, owner: &StreamView<'_>, slot: Rect, draft: &Draft, drawn: &mut Drawn) {
+fn place(
+    view: StageContext<'_>,
+    owner: &StreamView<'_>,
+    slot: Rect,
+    draft: &Draft,
+    drawn: &mut CardDrawing,
+) {
     let mut row = CardRow::default();
     let style = TextStyle::SmallMono;
     let name_w = (slot.w * 0.3).min(100.0);
@@ -350,7 +356,7 @@ fn message(owner: &StreamView<'_>, seq: u64) -> Entity {
 }
 
 fn cell(
-    view: View<'_>,
+    view: StageContext<'_>,
     owner: &StreamView<'_>,
     seq: u64,
     kind: CellKind,

@@ -12,7 +12,7 @@ use crate::view::model::{Anchor, Cell, ConsumerMark, Label, Point, Rect, TextSty
 use crate::view::query::bucket::Watcher;
 use crate::world::{ConsumerView, StreamView};
 
-use super::View;
+use super::StageContext;
 
 /// The least distance between two carets.
 const APART: f64 = 13.0;
@@ -23,8 +23,8 @@ const BELOW: f64 = 21.0;
 
 /// Draws the consumers of a stream whose cells are drawn.
 pub(super) fn draw(
-    view: View<'_>,
-    room: &mut LabelPlacer,
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
     stream: &StreamView<'_>,
     rect: Rect,
     cells: &[Cell],
@@ -65,26 +65,26 @@ pub(super) fn draw(
         let name = served.as_deref().unwrap_or(consumer.name);
         let texts = [words(name, &mark, info.as_ref()), name.to_owned()];
         marks.push((mark, texts));
-        room.take(Rect::new(x - 5.0, at.y, 10.0, 10.0));
+        placer.take(Rect::new(x - 5.0, at.y, 10.0, 10.0));
     }
     // All carets take their places before the first label looks for one.
     let mut order: Vec<&mut (ConsumerMark, [String; 2])> = marks.iter_mut().collect();
     order.sort_by_key(|(mark, _)| mark.at.x as i64);
     for group in order.chunk_by_mut(|(a, _), (b, _)| b.at.x - a.at.x <= CLOSE) {
-        labels(room, rect, group);
+        labels(placer, rect, group);
     }
     marks.into_iter().map(|(mark, _)| mark).collect()
 }
 
 /// Labels consumers that are at the same message: each has its own label or, if these do not all fit, one
 /// label names them all from left to right.
-fn labels(room: &mut LabelPlacer, tape: Rect, group: &mut [&mut (ConsumerMark, [String; 2])]) {
-    let mut trial = room.clone();
+fn labels(placer: &mut LabelPlacer, tape: Rect, group: &mut [&mut (ConsumerMark, [String; 2])]) {
+    let mut trial = placer.clone();
     for (mark, texts) in group.iter_mut().map(|caret| &mut **caret) {
         mark.label = label(&mut trial, tape, (mark.at, mark.at), mark.led, texts);
     }
     if group.iter().all(|(mark, _)| mark.label.is_some()) {
-        *room = trial;
+        *placer = trial;
         return;
     }
     let names: Vec<&str> = group.iter().map(|(_, [_, name])| name.as_str()).collect();
@@ -94,15 +94,15 @@ fn labels(room: &mut LabelPlacer, tape: Rect, group: &mut [&mut (ConsumerMark, [
         mark.label = None;
     }
     if let (Some(ends), Some((last, _))) = (ends, group.last_mut().map(|caret| &mut **caret)) {
-        last.label = label(room, tape, ends, led, &[all]);
+        last.label = label(placer, tape, ends, led, &[all]);
     }
 }
 
 /// Draws the consumers of a bucket or store below its card, with the keys or objects that they watch.
 /// Consumers whose application has stopped are left out.
 pub(super) fn watchers(
-    view: View<'_>,
-    room: &mut LabelPlacer,
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
     stream: &StreamView<'_>,
     rect: Rect,
 ) -> Vec<ConsumerMark> {
@@ -123,7 +123,7 @@ pub(super) fn watchers(
         let info = world.consumer_info(stream.cluster, stream.name, consumer.name);
         let at = Point::new(x, rect.bottom() + 2.0);
         let led = consumer.leader().is_some();
-        let label = room.label(Label {
+        let label = placer.label(Label {
             text: match watcher {
                 Some(watcher) => watcher.text(view.names),
                 None => consumer.serves().unwrap_or_else(|| consumer.name.to_string()),
@@ -134,7 +134,7 @@ pub(super) fn watchers(
             tone: if led { Token::Deliver } else { Token::Fault },
         });
         let label = label.filter(|label| label.rect().right() <= rect.right() + 2.0);
-        room.take(Rect::new(at.x - 5.0, at.y, 10.0, 10.0));
+        placer.take(Rect::new(at.x - 5.0, at.y, 10.0, 10.0));
         x += 24.0 + label.as_ref().map_or(0.0, |label| label.rect().w);
         marks.push(ConsumerMark {
             at,
@@ -195,7 +195,7 @@ fn words(name: &str, mark: &ConsumerMark, info: Option<&ConsumerInfo>) -> String
 /// Returns a label with the first text that fits: at the right of the last caret or the left of the first, or
 /// else below them.
 fn label(
-    room: &mut LabelPlacer,
+    placer: &mut LabelPlacer,
     tape: Rect,
     (first, last): (Point, Point),
     led: bool,
@@ -217,6 +217,6 @@ fn label(
             };
             let place = label.rect();
             let below = place.x >= tape.x - 2.0 && place.right() <= tape.right() + 2.0;
-            if below { room.label(label) } else { None }
+            if below { placer.label(label) } else { None }
         })
 }

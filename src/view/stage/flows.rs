@@ -7,7 +7,7 @@ use crate::view::base::entity::Entity;
 use crate::view::base::format::count;
 use crate::view::base::palette::Token;
 use crate::view::events::related::Related;
-use crate::view::layout::edges::{Stop, Ways};
+use crate::view::layout::edges::{EdgeRouter, Endpoint};
 use crate::view::layout::labels::LabelPlacer;
 use crate::view::layout::{ClusterLayout, TAPE};
 use crate::view::model::{Anchor, FlowLine, Label, Pill, Point, Rect, TextStyle};
@@ -15,8 +15,8 @@ use crate::view::query::flow::{Flow, FlowState, lag};
 use crate::view::query::stream_content::{StoredMessage, Stream};
 use crate::world::StreamView;
 
-use super::standing::standing;
-use super::{View, joins};
+use super::stream_health::stream_health;
+use super::{StageContext, cluster_flows};
 
 /// The distance between lines at one tape, and the distance of their ends from it.
 const APART: f64 = 5.0;
@@ -32,8 +32,8 @@ type End = (usize, Option<usize>);
 /// Draws the lines. Flows between the same two ends are one line. If a stream is not drawn, or is in a
 /// summary and not selected, the end is its cluster: see [`joins`].
 pub(super) fn draw(
-    view: View<'_>,
-    room: &mut LabelPlacer,
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
     placed: &[(usize, Arc<str>, usize)],
 ) -> Vec<FlowLine> {
     let end = |cluster: usize, stream: &str, near: bool| -> End {
@@ -44,7 +44,7 @@ pub(super) fn draw(
         (cluster, place.map(|(.., place)| *place).filter(|place| *place < drawn))
     };
     let mut bundles: BTreeMap<(End, End), Vec<&Flow<'_>>> = BTreeMap::new();
-    let mut pairs: joins::Pairs<'_> = BTreeMap::new();
+    let mut pairs: cluster_flows::Pairs<'_> = BTreeMap::new();
     for flow in view.flows {
         let Some(cluster) = flow.origin_cluster else { continue };
         let near = is_near(view.selected, flow);
@@ -62,7 +62,7 @@ pub(super) fn draw(
         }
     }
     let walls: Vec<Rect> = view.layout.clusters.iter().map(wall).collect();
-    let ways = Ways::new(view.layout.view, &walls);
+    let ways = EdgeRouter::new(view.layout.view, &walls);
     // The number of lines at each end, and of those already drawn.
     let mut at: BTreeMap<(End, bool), (usize, usize)> = BTreeMap::new();
     for (from, to) in bundles.keys() {
@@ -82,11 +82,11 @@ pub(super) fn draw(
         let Some(mut line) = line(view, flows, ways.between(from, to, n)) else { continue };
         let few = bundles.iter().len() <= FEW;
         let words = words(&line, flows, few, to_is_drawn);
-        line.plate = plate(room, &walls, &[], &line, &words);
+        line.plate = plate(placer, &walls, &[], &line, &words);
         lines.push(line);
     }
     // Lines between whole clusters lie under the others.
-    let mut all = joins::draw(view, room, (&ways, &walls), &pairs, &lines);
+    let mut all = cluster_flows::draw(view, placer, (&ways, &walls), &pairs, &lines);
     all.append(&mut lines);
     all
 }
@@ -99,7 +99,7 @@ fn wall(cluster: &ClusterLayout) -> Rect {
     })
 }
 
-fn stop_at(view: View<'_>, (cluster, tape): End, aside: f64) -> Option<Stop> {
+fn stop_at(view: StageContext<'_>, (cluster, tape): End, aside: f64) -> Option<Endpoint> {
     let layout = view.layout.clusters.get(cluster)?;
     let panel = layout.panel;
     let (left, right, y) = match tape.and_then(|place| layout.tapes.get(place)) {
@@ -110,10 +110,14 @@ fn stop_at(view: View<'_>, (cluster, tape): End, aside: f64) -> Option<Stop> {
         None => (panel.x, panel.right(), panel.bottom() - panel.h / 4.0),
     };
     let y = y + aside;
-    Some(Stop { panel: cluster, ends: [Point::new(left, y), Point::new(right, y)] })
+    Some(Endpoint { panel: cluster, ends: [Point::new(left, y), Point::new(right, y)] })
 }
 
-pub(super) fn line(view: View<'_>, flows: &[&Flow<'_>], points: Vec<Point>) -> Option<FlowLine> {
+pub(super) fn line(
+    view: StageContext<'_>,
+    flows: &[&Flow<'_>],
+    points: Vec<Point>,
+) -> Option<FlowLine> {
     let worst = flows.iter().max_by_key(|flow| flow.state)?;
     // The line stands for the first flow as long as all are well, so that its entity stays the same.
     let entity = if worst.state.is_bad() { worst } else { flows.first()? }.entity();
@@ -177,7 +181,7 @@ pub(super) fn words(line: &FlowLine, flows: &[&Flow<'_>], few: bool, on_tape: bo
 /// Returns a plate at a free place on a line, on its longest leg first. It covers no panel edges, unless the
 /// line is selected, and no lines above it.
 pub(super) fn plate(
-    room: &mut LabelPlacer,
+    placer: &mut LabelPlacer,
     walls: &[Rect],
     over: &[FlowLine],
     line: &FlowLine,
@@ -204,7 +208,7 @@ pub(super) fn plate(
                 let at = a.lerp(*b, t);
                 let rect = Rect::new(at.x - w / 2.0, at.y - h / 2.0, w, h);
                 if whole(&rect)
-                    && let Some(pill) = room.plate_at(at, text, tone)
+                    && let Some(pill) = placer.plate_at(at, text, tone)
                 {
                     return Some(pill);
                 }
@@ -212,7 +216,7 @@ pub(super) fn plate(
         }
         // If the selected line has no room on it, its plate is beside it.
         if let (true, Some((a, b))) = (line.selected, legs.first())
-            && let Some(pill) = room.plate(a.lerp(*b, 0.5), text, tone)
+            && let Some(pill) = placer.plate(a.lerp(*b, 0.5), text, tone)
         {
             return Some(pill);
         }
@@ -223,13 +227,13 @@ pub(super) fn plate(
 /// Returns a badge with the state of a stream's flows: above its tape at the right or, if its name is beside
 /// the tape, at the tape's right end.
 pub(super) fn badge(
-    view: View<'_>,
+    view: StageContext<'_>,
     stream: &StreamView<'_>,
     rect: Rect,
     name: &Label,
     right: f64,
 ) -> Option<Pill> {
-    let (words, tone) = told(view, stream)?;
+    let (words, tone) = status_texts(view, stream)?;
     let beside = name.at.x < rect.x;
     // What is wrong matters more than the latest messages.
     let on_tape = if tone == Token::Fault { rect.w } else { ON_TAPE };
@@ -252,8 +256,11 @@ pub(super) fn badge(
 
 /// Returns what is wrong with a stream, or else the state of its flows, in texts of several lengths; none if
 /// there is nothing to say.
-pub(super) fn told(view: View<'_>, stream: &StreamView<'_>) -> Option<(Vec<String>, Token)> {
-    let words = standing(view.names, stream, view.acked).words;
+pub(super) fn status_texts(
+    view: StageContext<'_>,
+    stream: &StreamView<'_>,
+) -> Option<(Vec<String>, Token)> {
+    let words = stream_health(view.names, stream, view.acked).words;
     if !words.is_empty() {
         return Some((words, Token::Fault));
     }
@@ -282,14 +289,14 @@ pub(super) fn together(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
 }
 
 /// Returns the flows into a stream.
-fn of<'a>(view: View<'a>, stream: &StreamView<'_>) -> impl Iterator<Item = &'a Flow<'a>> {
+fn of<'a>(view: StageContext<'a>, stream: &StreamView<'_>) -> impl Iterator<Item = &'a Flow<'a>> {
     let (cluster, name) = (stream.cluster, Arc::clone(stream.name));
     view.flows.iter().filter(move |flow| flow.cluster == cluster && **flow.stream == *name)
 }
 
 /// Returns the existing origins of a stream, to check whether they still have a message.
 pub(super) fn origins<'a>(
-    view: View<'a>,
+    view: StageContext<'a>,
     stream: &StreamView<'_>,
 ) -> Vec<(&'a Flow<'a>, &'a Stream)> {
     let origin = |flow: &'a Flow<'a>| {
@@ -303,6 +310,6 @@ pub(super) fn origins<'a>(
 }
 
 /// Returns whether the origin of a message has removed it.
-pub(super) fn is_kept(origins: &[(&Flow<'_>, &Stream)], message: &StoredMessage) -> bool {
+pub(super) fn is_retained(origins: &[(&Flow<'_>, &Stream)], message: &StoredMessage) -> bool {
     origins.iter().any(|(flow, origin)| flow.is_gone(origin, message))
 }

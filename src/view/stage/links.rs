@@ -14,12 +14,12 @@ use crate::view::model::{AppPill, LinkKind, LinkLine, LinkState, Point, ServerHe
 
 use crate::world::World;
 
-use super::{View, bundles};
+use super::{StageContext, link_bundles};
 
 /// Draws all links: routes, links between clusters, and those between apps and servers.
 pub(super) fn draw(
-    view: View<'_>,
-    room: &mut LabelPlacer,
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
     servers: &[ServerHex],
     apps: &[AppPill],
 ) -> Vec<LinkLine> {
@@ -27,7 +27,7 @@ pub(super) fn draw(
     let mut joined = BTreeMap::new();
     for (n, a) in servers.iter().enumerate() {
         for b in servers.iter().skip(n + 1) {
-            let line = between_servers(view, room, a, b, &joined);
+            let line = between_servers(view, placer, a, b, &joined);
             let cluster = |hex: &ServerHex| view.names.world().cluster_of(hex.process);
             if let (Some(_), Some(a_in), Some(b_in)) = (&line, cluster(a), cluster(b)) {
                 let link = view.names.world().sim().link(a.process, b.process);
@@ -39,14 +39,14 @@ pub(super) fn draw(
     for app in apps.iter().filter(|app| !is_folded(view, app.process)) {
         let server = app.connected_to.or_else(|| last_server(view, app));
         let Some(server) = servers.iter().find(|hex| Some(hex.process) == server) else { continue };
-        lines.push(access(view, room, app, server));
+        lines.push(access(view, placer, app, server));
     }
-    lines.extend(bundles::draw(view, room));
+    lines.extend(link_bundles::draw(view, placer));
     lines
 }
 
 /// Returns the server to which an app without a connection had its last link.
-fn last_server(view: View<'_>, app: &AppPill) -> Option<ProcId> {
+fn last_server(view: StageContext<'_>, app: &AppPill) -> Option<ProcId> {
     let world = view.names.world();
     let cluster = world.cluster_of(app.process);
     let links = world.sim().links().filter_map(|((a, b), _)| {
@@ -58,14 +58,14 @@ fn last_server(view: View<'_>, app: &AppPill) -> Option<ProcId> {
 }
 
 /// Returns whether a process belongs to a cluster that is drawn as a summary.
-fn is_folded(view: View<'_>, process: ProcId) -> bool {
+fn is_folded(view: StageContext<'_>, process: ProcId) -> bool {
     let cluster = view.names.world().cluster_of(process);
     cluster.and_then(|n| view.layout.clusters.get(n)).is_some_and(|cluster| cluster.folded)
 }
 
 fn between_servers(
-    view: View<'_>,
-    room: &mut LabelPlacer,
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
     a: &ServerHex,
     b: &ServerHex,
     joined: &BTreeMap<(usize, usize), Option<LinkSpec>>,
@@ -112,7 +112,7 @@ fn between_servers(
         None => world.topology().clusters.get(cluster_a).map(|cluster| cluster.route),
     };
     let line = LinkLine { connected: connected && up(a) && up(b), ..line };
-    Some(finished(view, room, line, (link, usual), None))
+    Some(with_label(view, placer, line, (link, usual), None))
 }
 
 /// Returns whether there is a line between two servers of different clusters: for their leaf connection or,
@@ -135,13 +135,18 @@ pub(super) fn leaf_line(world: &World, a: ProcId, b: ProcId) -> bool {
 }
 
 /// Returns the number of servers between two others in a row.
-fn servers_between(view: View<'_>, cluster: usize, a: &ServerHex, b: &ServerHex) -> usize {
+fn servers_between(view: StageContext<'_>, cluster: usize, a: &ServerHex, b: &ServerHex) -> usize {
     let Some(layout) = view.layout.clusters.get(cluster) else { return 0 };
     let (left, right) = (a.centre.x.min(b.centre.x), a.centre.x.max(b.centre.x));
     layout.servers.iter().filter(|server| server.x > left && server.x < right).count()
 }
 
-fn access(view: View<'_>, room: &mut LabelPlacer, app: &AppPill, server: &ServerHex) -> LinkLine {
+fn access(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    app: &AppPill,
+    server: &ServerHex,
+) -> LinkLine {
     let link = view.names.world().sim().link(app.process, server.process);
     let from = Point::new(app.rect.centre().x, app.rect.bottom());
     let control = from.lerp(server.centre, 0.5);
@@ -154,11 +159,11 @@ fn access(view: View<'_>, room: &mut LabelPlacer, app: &AppPill, server: &Server
     let world = view.names.world();
     let cluster = world.cluster_of(server.process);
     let usual = cluster.and_then(|n| world.topology().clusters.get(n)).map(|c| c.access);
-    finished(view, room, line, (link, usual), None)
+    with_label(view, placer, line, (link, usual), None)
 }
 
 pub(super) fn line(
-    view: View<'_>,
+    view: StageContext<'_>,
     a: ProcId,
     b: ProcId,
     [from, control, to]: [Point; 3],
@@ -200,9 +205,9 @@ pub(super) fn state(link: &Link, upward: bool) -> LinkState {
 
 /// Adds the text on a link: its unusual properties, or all if it is selected or under the pointer; or
 /// `instead`.
-pub(super) fn finished(
-    view: View<'_>,
-    room: &mut LabelPlacer,
+pub(super) fn with_label(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
     mut line: LinkLine,
     (link, usual): (Option<&Link>, Option<LinkSpec>),
     instead: Option<&str>,
@@ -231,7 +236,7 @@ pub(super) fn finished(
         let places = [0.5, 0.42, 0.58, 0.34, 0.66].into_iter();
         places
             .flat_map(|t| beside.map(|by| line.beside(t, by)))
-            .find_map(|at| room.plate_at(at, &text, tone))
+            .find_map(|at| placer.plate_at(at, &text, tone))
     });
     line.a11y = a11y::link(view.names, &line, spec);
     line

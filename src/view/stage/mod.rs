@@ -2,15 +2,15 @@
 
 pub(crate) mod ack_timers;
 mod apps;
-mod bundles;
 mod cards;
+mod cluster_flows;
 mod consumers;
 mod flows;
-mod joins;
+mod link_bundles;
 mod links;
 pub mod motion;
 mod servers;
-mod standing;
+mod stream_health;
 mod summary;
 mod tapes;
 #[cfg(test)]
@@ -39,7 +39,7 @@ pub(super) use tapes::{kind as stream_kind, tone as stream_tone};
 
 /// The input of the stage.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct View<'a> {
+pub(super) struct StageContext<'a> {
     pub(super) names: Names<'a>,
     pub(super) layout: &'a Layout,
     pub(super) selected: &'a Related,
@@ -52,7 +52,7 @@ pub(super) struct View<'a> {
     /// The active faults.
     pub(super) faults: &'a [Fault],
     /// The latest acknowledged messages.
-    acked: &'a [standing::Acked],
+    acked: &'a [stream_health::Acked],
 }
 
 /// Removes the places of streams and apps that neither of these worlds has: they belong to another branch of
@@ -65,7 +65,7 @@ pub fn clear(places: &mut Slots, worlds: [&World; 2]) {
         let own = Names::new(world).apps();
         apps.extend(own.filter_map(|app| Some((world.cluster_of(app)?, world.name(app).into()))));
     }
-    places.keep(&streams, &apps);
+    places.retain(&streams, &apps);
 }
 
 /// Draws the stage, and assigns places to new streams and apps. Buckets and stores are shown as such, except
@@ -91,34 +91,43 @@ pub fn build(
             break (placed, layout);
         }
     };
-    places.drawn(&layout);
+    places.record_folds(&layout);
     let selected = Related::new(world, selection);
     let mut pointed = Related::new(world, hover);
     pointed.add_traced(names);
     let faults = &*world.faults();
-    let acked = &*standing::acked(world);
+    let acked = &*stream_health::acked(world);
     let (selected, pointed) = (&selected, &pointed);
     let (streams, flows) = (&streams[..], &flows[..]);
-    let view =
-        View { names, layout: &layout, selected, pointed, plain, streams, flows, faults, acked };
+    let view = StageContext {
+        names,
+        layout: &layout,
+        selected,
+        pointed,
+        plain,
+        streams,
+        flows,
+        faults,
+        acked,
+    };
 
-    let mut room = LabelPlacer::new(layout.view);
-    let mut clusters = clusters(view, &mut room);
-    let servers = servers::draw(view, &mut room, selection);
-    let apps = apps::draw(view, &mut room, &apps);
-    let tapes = tapes::draw(view, &mut room, &placed, places);
+    let mut placer = LabelPlacer::new(layout.view);
+    let mut clusters = clusters(view, &mut placer);
+    let servers = servers::draw(view, &mut placer, selection);
+    let apps = apps::draw(view, &mut placer, &apps);
+    let tapes = tapes::draw(view, &mut placer, &placed, places);
     for (panel, layout) in clusters.iter_mut().zip(&layout.clusters) {
         match layout.fold {
-            Some(_) => summary::panel(view, panel, layout, &mut room),
-            None => panel.note = note(panel, layout, &mut room),
+            Some(_) => summary::panel(view, panel, layout, &mut placer),
+            None => panel.note = note(panel, layout, &mut placer),
         }
     }
     // Lines pass under summaries; their labels must not.
     for cluster in layout.clusters.iter().filter(|cluster| cluster.folded) {
-        room.take(cluster.panel);
+        placer.take(cluster.panel);
     }
-    let links = links::draw(view, &mut room, &servers, &apps);
-    let flows = flows::draw(view, &mut room, &placed);
+    let links = links::draw(view, &mut placer, &servers, &apps);
+    let flows = flows::draw(view, &mut placer, &placed);
     let vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
     let view = layout.view;
     let mut stage =
@@ -128,7 +137,7 @@ pub fn build(
     stage
 }
 
-fn clusters(view: View<'_>, room: &mut LabelPlacer) -> Vec<ClusterPanel> {
+fn clusters(view: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPanel> {
     let clusters = view.names.world().topology().clusters.iter();
     clusters
         .zip(&view.layout.clusters)
@@ -147,9 +156,9 @@ fn clusters(view: View<'_>, room: &mut LabelPlacer) -> Vec<ClusterPanel> {
                 style: TextStyle::Title,
                 tone: Token::Text,
             };
-            room.take(name.rect().grow(3.0));
+            placer.take(name.rect().grow(3.0));
             if let Some(fold) = layout.fold {
-                room.take(fold);
+                placer.take(fold);
             }
             ClusterPanel {
                 selected: view.selected.is_focus(&entity),
@@ -172,13 +181,13 @@ fn clusters(view: View<'_>, room: &mut LabelPlacer) -> Vec<ClusterPanel> {
 }
 
 /// Returns the number of a cluster's servers, and that of the streams that are not drawn.
-fn note(panel: &ClusterPanel, layout: &ClusterLayout, room: &mut LabelPlacer) -> Option<Label> {
+fn note(panel: &ClusterPanel, layout: &ClusterLayout, placer: &mut LabelPlacer) -> Option<Label> {
     let servers = count(layout.servers.len() as u64, "server");
     let text = match layout.hidden_tapes {
         0 => servers,
         n => format!("{servers} · {} not drawn", count(n as u64, "more stream")),
     };
-    room.label(Label {
+    placer.label(Label {
         text,
         at: Point::new(panel.rect.right() - 16.0, panel.rect.y + 24.0),
         anchor: Anchor::End,

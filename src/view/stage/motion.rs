@@ -12,8 +12,8 @@ use crate::view::base::pace::ease;
 use crate::view::base::palette::Token;
 use crate::view::base::traffic_class::Class;
 use crate::view::caption::a11y;
-use crate::view::caption::{Answered, Pull, api_name};
-use crate::view::events::filter::{Filter, Sight};
+use crate::view::caption::{AckMessage, Pull, api_name};
+use crate::view::events::filter::{Appearance, Filter};
 use crate::view::events::related::Related;
 use crate::view::layout::labels::LabelPlacer;
 use crate::view::model::{LinkLine, Packet, Point, Pulse, Rect, Stage};
@@ -70,7 +70,7 @@ pub fn packets(
     // The most interesting first, to get room and a packet at all; they are drawn in reverse order.
     order.sort_by_key(|flight| (flight.class.rank(), flight.sent));
     order.truncate(MOST);
-    let mut room = room(stage);
+    let mut placer = stage_placer(stage);
     let mut packets: Vec<Packet> = Vec::new();
     let mut tags = Vec::new();
     for flight in order {
@@ -110,12 +110,12 @@ pub fn packets(
             highlighted,
             a11y: a11y::event(names, event),
         });
-        room.take(around(at, 7.0));
+        placer.take(around(at, 7.0));
         tags.push(tag(frame, flight.class));
     }
     // All packets take their places before the first tag looks for one.
     for (packet, text) in packets.iter_mut().zip(tags) {
-        packet.tag = text.and_then(|text| room.plate(packet.at, &text, packet.class.token()));
+        packet.tag = text.and_then(|text| placer.plate(packet.at, &text, packet.class.token()));
     }
     packets.reverse();
     packets
@@ -148,30 +148,30 @@ fn line(stage: &Stage, from: ProcId, to: ProcId) -> Option<(&LinkLine, bool)> {
 }
 
 /// Returns the room for tags: not over servers, apps, names and tapes.
-fn room(stage: &Stage) -> LabelPlacer {
-    let mut room = LabelPlacer::new(stage.view);
+fn stage_placer(stage: &Stage) -> LabelPlacer {
+    let mut placer = LabelPlacer::new(stage.view);
     for cluster in &stage.clusters {
-        room.take(cluster.name.rect());
-        room.taken_by(cluster.note.as_ref());
+        placer.take(cluster.name.rect());
+        placer.take_label(cluster.note.as_ref());
         if cluster.fold.as_ref().is_some_and(|fold| fold.folded) {
-            room.take(cluster.rect);
+            placer.take(cluster.rect);
         }
     }
     for server in &stage.servers {
-        room.take(around(server.centre, server.radius));
+        placer.take(around(server.centre, server.radius));
     }
     for app in &stage.apps {
-        room.take(app.rect);
+        placer.take(app.rect);
     }
     for tape in &stage.tapes {
-        room.take(tape.rect);
-        room.take(tape.name.rect());
-        room.taken_by(tape.kind.as_ref());
+        placer.take(tape.rect);
+        placer.take(tape.name.rect());
+        placer.take_label(tape.kind.as_ref());
     }
     for pill in stage.links.iter().filter_map(|line| line.pill.as_ref()) {
-        room.take(pill.rect);
+        placer.take(pill.rect);
     }
-    room
+    placer
 }
 
 fn around(at: Point, by: f64) -> Rect {
@@ -181,7 +181,7 @@ fn around(at: Point, by: f64) -> Rect {
 /// Returns the text beside a packet; none for classes with many packets.
 pub(in crate::view) fn tag(frame: &Frame, class: Class) -> Option<String> {
     let message = frame.message()?;
-    if let Some(answered) = Answered::of(message) {
+    if let Some(answered) = AckMessage::of(message) {
         return Some(answered.tag());
     }
     if let Some(pull) = Pull::of(message) {
@@ -206,12 +206,12 @@ pub(in crate::view) fn tag(frame: &Frame, class: Class) -> Option<String> {
 pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<Pulse> {
     let names = Names::new(world);
     let event = names.event(event)?;
-    let sight = Sight::of(names.trace(), event)?;
-    let tone = match sight {
-        Sight::Arrives(class) => class.token(),
-        Sight::Lost(_) => Token::Fault,
-        Sight::Mark(kind, _) => kind.tone(),
-        Sight::Leaves(_) => return None,
+    let appearance = Appearance::of(names.trace(), event)?;
+    let tone = match appearance {
+        Appearance::Arrives(class) => class.token(),
+        Appearance::Lost(_) => Token::Fault,
+        Appearance::Mark(kind, _) => kind.tone(),
+        Appearance::Leaves(_) => return None,
     };
     if let EventKind::Dropped { sent, .. } = &event.kind {
         let (sending, to, _) = names.sent(*sent)?;

@@ -15,7 +15,7 @@ use crate::view::model::{
 use crate::view::query::stream_content;
 use crate::world::{StreamView, World};
 
-use super::{View, standing, summary, tapes, up_state};
+use super::{StageContext, stream_health, summary, tapes, up_state};
 
 /// The largest width of the plate with a server's faults.
 const WIDE: f64 = 210.0;
@@ -24,8 +24,8 @@ const BARS: usize = 4;
 
 /// Draws all servers, cluster by cluster.
 pub(super) fn draw(
-    view: View<'_>,
-    room: &mut LabelPlacer,
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
     selection: Option<&Entity>,
 ) -> Vec<ServerHex> {
     let (world, streams) = (view.names.world(), view.streams);
@@ -51,7 +51,7 @@ pub(super) fn draw(
                 .server(process)
                 .and_then(|server| server.meta())
                 .is_some_and(|meta| meta.is_leader() && state != UpState::Down);
-            room.take(Rect::new(
+            placer.take(Rect::new(
                 centre.x - radius,
                 centre.y - radius - 14.0,
                 2.0 * radius,
@@ -99,7 +99,7 @@ pub(super) fn draw(
 /// Returns a plate with a server's faults, for its lower edge. On a small server it is only a sign, and none
 /// if the server does not run, which is visible anyway.
 fn wrong(
-    view: View<'_>,
+    view: StageContext<'_>,
     (process, state): (ProcId, UpState),
     (centre, radius): (Point, f64),
     width: f64,
@@ -175,7 +175,7 @@ fn rivals(
     };
     let own = streams.iter().filter(|stream| stream.cluster == cluster);
     let mut own = own.filter(|stream| wanted.is_none_or(|wanted| wanted == stream.name));
-    own.find_map(|stream| Some(standing::rivals(stream)).filter(|rivals| !rivals.is_empty()))
+    own.find_map(|stream| Some(stream_health::rivals(stream)).filter(|rivals| !rivals.is_empty()))
         .unwrap_or_default()
 }
 

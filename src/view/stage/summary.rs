@@ -14,7 +14,7 @@ use crate::view::query::flow::{Flow, FlowState};
 use crate::view::query::stream_content::{self, is_tombstone};
 use crate::world::StreamView;
 
-use super::{View, flows, tapes};
+use super::{StageContext, flows, tapes};
 
 /// The width of a message's mark in a line, and the space between two.
 const MARK: f64 = 5.0;
@@ -24,10 +24,10 @@ const MARKED: f64 = 12.0;
 
 /// Adds to a cluster's panel its state and the button that folds and unfolds it.
 pub(super) fn panel(
-    view: View<'_>,
+    view: StageContext<'_>,
     panel: &mut ClusterPanel,
     layout: &ClusterLayout,
-    room: &mut LabelPlacer,
+    placer: &mut LabelPlacer,
 ) {
     let Entity::Cluster(cluster) = panel.entity else { return };
     let Some(rect) = layout.fold else { return };
@@ -58,7 +58,7 @@ pub(super) fn panel(
     let apps = view.names.apps().filter(|app| world.cluster_of(*app) == Some(cluster)).count();
     if layout.folded {
         let hidden = (apps.saturating_sub(layout.apps.len()), layout.hidden_tapes);
-        panel.words.extend(more(layout, hidden, room));
+        panel.words.extend(more(layout, hidden, placer));
     }
     let leads = spread(streams, cluster)
         .into_iter()
@@ -85,7 +85,7 @@ pub(super) fn panel(
         Some(Health::Ailing) => Token::Deliver,
         _ => Token::Faint,
     };
-    panel.note = room.label(Label {
+    panel.note = placer.label(Label {
         text: note,
         at: Point::new(rect.x - 6.0, panel.rect.y + 24.0),
         anchor: Anchor::End,
@@ -116,7 +116,7 @@ pub(super) fn leads(streams: &[StreamView<'_>], server: ProcId) -> usize {
 fn more(
     layout: &ClusterLayout,
     (apps, streams): (usize, usize),
-    room: &mut LabelPlacer,
+    placer: &mut LabelPlacer,
 ) -> Vec<Label> {
     let right = layout.panel.right() - 14.0;
     let label = |text: String, at: Point, anchor: Anchor| Label {
@@ -133,19 +133,24 @@ fn more(
             true => count(apps as u64, "app"),
             false => format!("+{apps}"),
         };
-        words.extend(room.label(label(text, Point::new(right, server.y + 4.0), Anchor::End)));
+        words.extend(placer.label(label(text, Point::new(right, server.y + 4.0), Anchor::End)));
     }
     if streams > 0 {
         let text = format!("+{}", count(streams as u64, "more stream"));
         let below = layout.tapes.last().map_or(layout.panel.y + 34.0, |tape| tape.bottom() + 3.0);
         let at = Point::new(layout.panel.x + 14.0, below + 11.0);
-        words.extend(room.label(label(text, at, Anchor::Start)));
+        words.extend(placer.label(label(text, at, Anchor::Start)));
     }
     words
 }
 
 /// Draws a stream as a line: its newest messages as marks, its lag and its number of messages.
-pub(super) fn line(view: View<'_>, stream: &StreamView<'_>, rect: Rect, name: Label) -> Tape {
+pub(super) fn line(
+    view: StageContext<'_>,
+    stream: &StreamView<'_>,
+    rect: Rect,
+    name: Label,
+) -> Tape {
     let shown = stream.best();
     let state = shown.map(|replica| stream_content::state(replica.stream));
     let messages = state.as_ref().map_or(0, |state| state.messages);
@@ -159,7 +164,7 @@ pub(super) fn line(view: View<'_>, stream: &StreamView<'_>, rect: Rect, name: La
     let mut words = vec![word(grouped(messages), rect.right() - 5.0, Token::Muted)];
     let mut left = words.first().map_or(rect.right(), |label| label.rect().x - 8.0);
     // The state of its flows, if something is wrong, in the longest text that fits.
-    let (said, tone) = flows::told(view, stream).unwrap_or((Vec::new(), Token::Faint));
+    let (said, tone) = flows::status_texts(view, stream).unwrap_or((Vec::new(), Token::Faint));
     let wrong = said.first().is_some_and(|said| *said != FlowState::InStep.word());
     let lag = said.iter().filter(|_| wrong).map(|said| word(said.clone(), left, tone));
     let half = rect.x + rect.w * 0.4;

@@ -17,8 +17,8 @@ use crate::view::query::stream_content::{self, StoredMessage, Stream, is_tombsto
 use crate::world::StreamView;
 use crate::world::bucket::Kind;
 
-use super::standing::{StreamHealth, rivals, standing};
-use super::{View, cards, consumers, flows, summary};
+use super::stream_health::{StreamHealth, rivals, stream_health};
+use super::{StageContext, cards, consumers, flows, summary};
 
 /// Assigns places to streams, and returns them: cluster, name, place.
 pub(super) fn places(
@@ -39,12 +39,12 @@ pub(super) fn places(
 
 /// Draws all streams that have a place.
 pub(super) fn draw(
-    view: View<'_>,
-    room: &mut LabelPlacer,
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
     placed: &[(usize, Arc<str>, usize)],
     places: &mut Slots,
 ) -> Vec<Tape> {
-    let found: Vec<Found<'_>> = placed
+    let found: Vec<PlacedStream<'_>> = placed
         .iter()
         .filter_map(|(cluster, name, place)| {
             let rect = *view.layout.clusters.get(*cluster)?.tapes.get(*place)?;
@@ -54,44 +54,44 @@ pub(super) fn draw(
         .collect();
     // All names take their places before the first consumer's label looks for one.
     for found in &found {
-        room.take(found.rect);
-        room.take(name(view, found.stream, found.rect).rect());
+        placer.take(found.rect);
+        placer.take(name(view, found.stream, found.rect).rect());
         if let Some(switch) = &found.switch {
-            room.take(switch.rect);
+            placer.take(switch.rect);
         }
     }
-    let draw = |found: Found<'_>| match found.folded {
+    let draw = |found: PlacedStream<'_>| match found.folded {
         true => {
             let name = name(view, found.stream, found.rect);
             summary::line(view, found.stream, found.rect, name)
         }
-        false => tape(view, room, found),
+        false => tape(view, placer, found),
     };
     found.into_iter().map(draw).collect()
 }
 
 /// A stream with its place, and its card if it has one.
-struct Found<'a> {
+struct PlacedStream<'a> {
     stream: &'a StreamView<'a>,
     rect: Rect,
     /// True if it is a line of a summary.
     folded: bool,
-    card: Option<cards::Drawn>,
+    card: Option<cards::CardDrawing>,
     switch: Option<ViewSwitch>,
 }
 
 fn found<'a>(
-    view: View<'_>,
+    view: StageContext<'_>,
     places: &mut Slots,
     stream: &'a StreamView<'a>,
     rect: Rect,
     place: usize,
-) -> Found<'a> {
+) -> PlacedStream<'a> {
     if view.layout.clusters.get(stream.cluster).is_some_and(|cluster| cluster.folded) {
-        return Found { stream, rect, folded: true, card: None, switch: None };
+        return PlacedStream { stream, rect, folded: true, card: None, switch: None };
     }
     let flat = Rect { h: TAPE, ..rect };
-    let tape = Found { stream, rect: flat, folded: false, card: None, switch: None };
+    let tape = PlacedStream { stream, rect: flat, folded: false, card: None, switch: None };
     let Some(kind) = stream.config().and_then(|config| Kind::of(config)) else { return tape };
     let Some(best) = stream.best().filter(|_| rect.h >= cards::LEAST) else { return tape };
     let plain = view
@@ -104,18 +104,18 @@ fn found<'a>(
     };
     let switch = Some(cards::switch(stream.name, kind, plain, end, beside > 0.0));
     if plain {
-        return Found { switch, ..tape };
+        return PlacedStream { switch, ..tape };
     }
     let drafts = cards::drafts(view, stream, kind, best.stream);
     let names: Vec<&str> = drafts.iter().map(|draft| draft.id.as_str()).collect();
     let events = view.names.trace().len();
-    let order = places.rows((stream.cluster, place), cards::room(rect), &names, events);
+    let order = places.rows((stream.cluster, place), cards::capacity(rect), &names, events);
     let card = Some(cards::draw(view, stream, kind, &drafts, rect, order));
-    Found { rect, card, switch, ..tape }
+    PlacedStream { rect, card, switch, ..tape }
 }
 
 /// Returns a stream's name, above its tape or beside it.
-fn name(view: View<'_>, stream: &StreamView<'_>, rect: Rect) -> Label {
+fn name(view: StageContext<'_>, stream: &StreamView<'_>, rect: Rect) -> Label {
     let cluster = view.layout.clusters.get(stream.cluster);
     let (beside, folded) = cluster.map_or((0.0, false), |c| (c.beside, c.folded));
     let (at, width) = if beside > 0.0 {
@@ -133,15 +133,15 @@ fn name(view: View<'_>, stream: &StreamView<'_>, rect: Rect) -> Label {
     }
 }
 
-fn tape(view: View<'_>, room: &mut LabelPlacer, found: Found<'_>) -> Tape {
-    let Found { stream, rect, card, switch, .. } = found;
+fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_>) -> Tape {
+    let PlacedStream { stream, rect, card, switch, .. } = found;
     let entity = Entity::Stream { cluster: stream.cluster, name: Arc::clone(stream.name) };
     let name = name(view, stream, rect);
     let right = switch.as_ref().map_or(rect.right(), |switch| switch.rect.x - 8.0);
     let badge = flows::badge(view, stream, rect, &name, right);
     let beside = name.at.x < rect.x;
     if let Some(badge) = &badge {
-        room.take(badge.rect);
+        placer.take(badge.rect);
     }
     let (right, cells_end) = match &badge {
         Some(badge) if beside && card.is_none() => (right, badge.rect.x - 3.0),
@@ -153,7 +153,7 @@ fn tape(view: View<'_>, room: &mut LabelPlacer, found: Found<'_>) -> Tape {
         (Some(_), Some(of)) => card_kind(of, config),
         _ => kind(config),
     };
-    let StreamHealth { dark, lost, .. } = standing(view.names, stream, view.acked);
+    let StreamHealth { dark, lost, .. } = stream_health(view.names, stream, view.acked);
     let kind = Label {
         text: fit(&stream.config().map_or_else(String::new, words), TextStyle::Small, left),
         at: Point::new(right, rect.y - 6.0),
@@ -161,7 +161,7 @@ fn tape(view: View<'_>, room: &mut LabelPlacer, found: Found<'_>) -> Tape {
         style: TextStyle::Small,
         tone: Token::Muted,
     };
-    let kind = if kind.text.chars().count() > 3 { room.label(kind) } else { None };
+    let kind = if kind.text.chars().count() > 3 { placer.label(kind) } else { None };
     let shown = stream.best();
     let (card, cells, older, said) = match (card, shown) {
         (Some(drawn), _) => (Some(drawn.card), drawn.cells, None, drawn.said),
@@ -174,8 +174,8 @@ fn tape(view: View<'_>, room: &mut LabelPlacer, found: Found<'_>) -> Tape {
     };
     let state = shown.map(|replica| stream_content::state(replica.stream));
     let consumers = match card {
-        Some(_) => consumers::watchers(view, room, stream, rect),
-        None => consumers::draw(view, room, stream, rect, &cells),
+        Some(_) => consumers::watchers(view, placer, stream, rect),
+        None => consumers::draw(view, placer, stream, rect, &cells),
     };
     let mut tape = Tape {
         selected: view.selected.is_focus(&entity),
@@ -206,7 +206,7 @@ fn tape(view: View<'_>, room: &mut LabelPlacer, found: Found<'_>) -> Tape {
 }
 
 /// Returns the text on a store while files are dragged over the page, if it accepts them.
-pub(super) fn takes(view: View<'_>, stream: &StreamView<'_>, rect: Rect) -> Option<Pill> {
+pub(super) fn takes(view: StageContext<'_>, stream: &StreamView<'_>, rect: Rect) -> Option<Pill> {
     if !files::takes_files(view.names.world(), stream.cluster, stream.config()?) {
         return None;
     }
@@ -223,7 +223,7 @@ pub(super) fn takes(view: View<'_>, stream: &StreamView<'_>, rect: Rect) -> Opti
 /// Returns the newest cells that fit, and the number of messages before them. Those after the last one are
 /// not in the stream: they are only in a log so far, or lost.
 fn cells(
-    view: View<'_>,
+    view: StageContext<'_>,
     owner: &StreamView<'_>,
     stream: &Stream,
     lost: u64,
@@ -293,7 +293,7 @@ fn cells(
                 cell.a11y = format!("sequence {seq}, in a log, not stored yet");
             }
             if cell.kind == CellKind::Live
-                && message.is_some_and(|message| flows::is_kept(&origins, message))
+                && message.is_some_and(|message| flows::is_retained(&origins, message))
             {
                 cell.kind = CellKind::Retained;
                 cell.a11y.push_str(", which its origin has no more");
@@ -312,7 +312,7 @@ fn cells(
 }
 
 fn cell(
-    view: View<'_>,
+    view: StageContext<'_>,
     stream: &StreamView<'_>,
     seq: u64,
     message: Option<&Arc<StoredMessage>>,

@@ -44,7 +44,7 @@ fn done_by_lesson(player: PlayerHandle, actions: Vec<ActionText>) -> AnyView {
                 None => view! { <li>{button}</li> }.into_any(),
             }
         }
-        ActionText::Said(text) => view! { <li>{text}</li> }.into_any(),
+        ActionText::Described(text) => view! { <li>{text}</li> }.into_any(),
         ActionText::Fault(text) => view! { <li class="fault">{Icon::Bolt.view()}{text}</li> }.into_any(),
     });
     let list = view! { <ul class="does" aria-label="What happens">{rows.collect_view()}</ul> };

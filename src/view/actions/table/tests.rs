@@ -55,7 +55,7 @@ fn every_action_works_with_the_values_its_form_has() {
     let (config, assets) = (world(scenes::config_bucket()), world(scenes::object_store()));
     let meta = (1..30).find(|seq| {
         let object = message("OBJ_assets", *seq);
-        Selected::new(&assets, &object, TYPIST).value("object").is_some()
+        Selection::new(&assets, &object, TYPIST).value("object").is_some()
     });
     let mut done: Vec<MenuAction> = Vec::new();
     for (world, entity) in [
@@ -89,11 +89,12 @@ fn every_action_works_with_the_values_its_form_has() {
         assert_eq!(state, State::Done, "{text}");
         let open = menu_actions(&world, &consumer, TYPIST)
             .iter()
-            .any(|(_, action)| action.on == On::Received);
+            .any(|(_, action)| action.on == AppliesTo::Received);
         assert_eq!(open, label.ends_with("progress"), "{label}");
     }
-    let tested =
-        |action: &&MenuAction| action.on == On::Received || action.label.starts_with("Resume");
+    let tested = |action: &&MenuAction| {
+        action.on == AppliesTo::Received || action.label.starts_with("Resume")
+    };
     let all = ACTIONS.iter().filter(|action| !tested(action));
     let missing: Vec<&MenuAction> = all.filter(|action| !done.contains(action)).collect();
     assert!(missing.is_empty(), "{missing:?}");
@@ -197,7 +198,7 @@ fn an_answer_goes_to_the_consumer_that_delivered() {
     let open = |world: &World, name: &str| {
         menu_actions(world, &consumer(name), TYPIST)
             .iter()
-            .any(|(_, action)| action.on == On::Received)
+            .any(|(_, action)| action.on == AppliesTo::Received)
     };
     assert!(!open(&world, "a") && open(&world, "b"));
     // Where the button to receive was, there is no answer after the first click.
@@ -241,7 +242,7 @@ fn a_new_description_keeps_the_headers() {
     let mut world = world(scenes::object_store());
     run(&mut world, "object put assets a.txt --text a --description old -H A:1 -H B:2");
     let meta = (1..30).map(|seq| message("OBJ_assets", seq)).find(|message| {
-        Selected::new(&world, message, TYPIST).value("object").as_deref() == Some("a.txt")
+        Selection::new(&world, message, TYPIST).value("object").as_deref() == Some("a.txt")
     });
     let describe = line(&world, &meta.unwrap(), "Describe");
     let wanted = "nats object meta assets a.txt --description old --header A:1 --header B:2";

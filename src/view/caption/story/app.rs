@@ -4,107 +4,115 @@ use crate::client::{Answer, Call, Delivery, KvAppEvent, Note, Task, kv, object};
 use crate::kernel::{CloseReason, EventKind, Span};
 use crate::world::{self, Role};
 
-use super::asked::{Asked, is_routine};
-use super::thing::Change;
+use super::call::{AppCall, is_routine};
+use super::key_change::KeyChange;
 use super::words::Word;
-use super::{Scene, Tale, result, tell, warn};
+use super::{Context, Template, call_result, template, warning};
 
-pub(super) fn told<'a>(scene: &Scene<'a>, note: &'a Note) -> Option<Box<Tale<'a>>> {
-    let (me, by) = (Word::Me, scene.event.place);
+pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
+    let (me, by) = (Word::Me, cx.event.place);
     match note {
         Note::OpStarted { op, call } => {
-            let asked = Asked::by(scene, by, *op)?;
+            let app_call = AppCall::by(cx, by, *op)?;
             // The whole call has a story; its steps have none.
-            if asked.op.part_of.is_some() || asked.is_routine(scene, None) {
+            if app_call.op.part_of.is_some() || app_call.is_routine(cx, None) {
                 return None;
             }
-            let client = scene.names().world().client(by)?;
+            let client = cx.names().world().client(by)?;
             if let (None, Call::JsPublish { message, .. }) =
                 (client.connection().connected_to(), &**call)
             {
                 let text =
                     "no connection|{} is not connected to any server, so it cannot publish {} yet";
-                return warn(86, text, &[me, Word::The(&message.subject)]);
+                return warning(86, text, &[me, Word::The(&message.subject)]);
             }
             begins(call)
         }
-        Note::OpEnded { op, outcome } => result::ended(scene, Asked::by(scene, by, *op)?, outcome),
-        Note::Received { op, subject } => receives(scene, Asked::by(scene, by, *op)?, subject),
+        Note::OpEnded { op, outcome } => call_result::ended(cx, AppCall::by(cx, by, *op)?, outcome),
+        Note::Received { op, subject } => receives(cx, AppCall::by(cx, by, *op)?, subject),
         // A refused connection is no story: the client tries one server after the other.
         Note::Disconnected { why, .. } if *why == CloseReason::Refused.describe() => None,
-        Note::Disconnected { server, .. } if is_app(scene) => {
-            warn(50, "disconnected|{} loses its connection to {}", &[me, Word::Who(*server)])
+        Note::Disconnected { server, .. } if is_app(cx) => {
+            warning(50, "disconnected|{} loses its connection to {}", &[me, Word::Who(*server)])
         }
-        Note::Connected { server } if is_app(scene) => {
-            let last = scene.earlier(&|event| {
+        Note::Connected { server } if is_app(cx) => {
+            let last = cx.earlier(|event| {
                 event.place == by && matches!(event.kind, EventKind::Note(world::Note::Client(_)))
             });
             let EventKind::Note(world::Note::Client(Note::Disconnected { .. })) = &last?.kind
             else {
                 return None;
             };
-            tell(52, "connected|{} is connected to {} now", &[me, Word::Who(*server)])
+            template(52, "connected|{} is connected to {} now", &[me, Word::Who(*server)])
         }
-        Note::KvAppEvent { turn, text } => turns(scene, *turn, text),
+        Note::KvAppEvent { turn, text } => turns(cx, *turn, text),
         Note::WorkStarted { task, .. } => {
             let words = [me, Word::Task(task), Word::Number(task.deliveries)];
             match task.deliveries {
-                0 | 1 => tell(62, "{} gets it|{} gets {}", &words),
-                2 => tell(90, "{} gets it again|{} gets {}. This is its second delivery", &words),
-                3 => tell(90, "{} gets it again|{} gets {}. This is its third delivery", &words),
-                _ => tell(90, "{} gets it again|{} gets {}. This is delivery number {}", &words),
+                0 | 1 => template(62, "{} gets it|{} gets {}", &words),
+                2 => {
+                    template(90, "{} gets it again|{} gets {}. This is its second delivery", &words)
+                }
+                3 => {
+                    template(90, "{} gets it again|{} gets {}. This is its third delivery", &words)
+                }
+                _ => {
+                    template(90, "{} gets it again|{} gets {}. This is delivery number {}", &words)
+                }
             }
         }
-        Note::WorkEnded { task, answer } => works(scene, task, answer),
+        Note::WorkEnded { task, answer } => works(cx, task, answer),
         Note::StillWorking { task } => {
             let text = "still working|{} reports that it is still working on {}. The ack wait starts \
                         again";
-            let again = earlier(scene, &|note| match note {
+            let again = earlier(cx, |note| match note {
                 Note::StillWorking { task: other } => other == task,
                 _ => false,
             });
-            tell(if again { 60 } else { 78 }, text, &[me, Word::Task(task)])
+            template(if again { 60 } else { 78 }, text, &[me, Word::Task(task)])
         }
         Note::WorkerCrashes { tasks } => {
             let text = "{} crashes|{} crashes while it works on {}";
-            warn(93, text, &[me, Word::Task(tasks.first()?)])
+            warning(93, text, &[me, Word::Task(tasks.first()?)])
         }
-        Note::Behaves { .. } => tell(56, "{} changes", &[]),
+        Note::Behaves { .. } => template(56, "{} changes", &[]),
         _ => None,
     }
 }
 
 /// Returns whether the event is about an application, not the person at a console.
-pub(super) fn is_app(scene: &Scene<'_>) -> bool {
-    scene.names().spec(scene.event.place).is_some_and(|spec| spec.role != Role::Console)
+pub(super) fn is_app(cx: &Context<'_>) -> bool {
+    cx.names().spec(cx.event.place).is_some_and(|spec| spec.role != Role::Console)
 }
 
 /// Returns whether any application has had such a note before.
-fn earlier(scene: &Scene<'_>, is: &dyn Fn(&Note) -> bool) -> bool {
+fn earlier(cx: &Context<'_>, is: impl Fn(&Note) -> bool) -> bool {
     let is = |event: &world::Event| match &event.kind {
         EventKind::Note(world::Note::Client(note)) => is(note),
         _ => false,
     };
-    scene.earlier(&is).is_some()
+    cx.earlier(is).is_some()
 }
 
 /// Returns the story of a worker that finishes or gives up a task.
-fn works<'a>(scene: &Scene<'a>, task: &'a Task, answer: &Answer) -> Option<Box<Tale<'a>>> {
+fn works<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<Template<'a>> {
     let words = [Word::Me, Word::Task(task)];
     match answer {
-        Answer::Nak { delay: None | Some(Span::ZERO) } => {
-            warn(80, "NAK|{} cannot do {} now, and sends a NAK: deliver it again at once", &words)
-        }
+        Answer::Nak { delay: None | Some(Span::ZERO) } => warning(
+            80,
+            "NAK|{} cannot do {} now, and sends a NAK: deliver it again at once",
+            &words,
+        ),
         Answer::Nak { delay: Some(delay) } => {
             let text = "NAK|{} cannot do {} now, and sends a NAK: deliver it again in {}";
             let [me, task] = words;
-            warn(80, text, &[me, task, Word::Wait(*delay)])
+            warning(80, text, &[me, task, Word::Wait(*delay)])
         }
         Answer::Term { .. } => {
-            warn(82, "term|{} answers {} with term: do not deliver this again", &words)
+            warning(82, "term|{} answers {} with term: do not deliver this again", &words)
         }
         _ => {
-            let is_done = earlier(scene, &|note| match note {
+            let is_done = earlier(cx, |note| match note {
                 Note::WorkEnded { task: other, answer: Answer::Ack } => {
                     (other.seq, &other.stream, &other.consumer)
                         == (task.seq, &task.stream, &task.consumer)
@@ -112,17 +120,19 @@ fn works<'a>(scene: &Scene<'a>, task: &'a Task, answer: &Answer) -> Option<Box<T
                 _ => false,
             });
             match is_done {
-                true => warn(92, "done twice|{} finishes {} as well, so it is done twice", &words),
-                false => tell(76, "done|{} finishes {} and sends the ack", &words),
+                true => {
+                    warning(92, "done twice|{} finishes {} as well, so it is done twice", &words)
+                }
+                false => template(76, "done|{} finishes {} and sends the ack", &words),
             }
         }
     }
 }
 
 /// Returns the story of a message that reaches a subscriber or a reader of its stream.
-fn receives<'a>(scene: &Scene<'a>, asked: Asked<'a>, subject: &'a str) -> Option<Box<Tale<'a>>> {
+fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Option<Template<'a>> {
     let me = Word::Me;
-    if matches!(&*asked.whole().op.call, Call::Kv(_) | Call::Object(_)) {
+    if matches!(&*app_call.whole().op.call, Call::Kv(_) | Call::Object(_)) {
         return None;
     }
     if subject.starts_with("$JS.EVENT.") {
@@ -130,78 +140,80 @@ fn receives<'a>(scene: &Scene<'a>, asked: Asked<'a>, subject: &'a str) -> Option
             true => {
                 let text = "{} gets it|{} gets a message from the server: the consumer has given up on a \
                             task";
-                tell(84, text, &[me])
+                template(84, text, &[me])
             }
-            false => tell(30, "{} gets it|{} gets a message from the server about it", &[me]),
+            false => template(30, "{} gets it|{} gets a message from the server about it", &[me]),
         };
     }
-    let arrived = scene.step.events().find_map(|event| {
+    let arrived = cx.step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        scene.names().sent(*sent)?.2.message()
+        cx.names().sent(*sent)?.2.message()
     });
     match arrived.and_then(Delivery::of) {
         Some(from) => {
-            tell(60, "{} gets it|{} gets {}", &[me, Word::Item(subject, from.stream_seq)])
+            template(60, "{} gets it|{} gets {}", &[me, Word::Item(subject, from.stream_seq)])
         }
-        None => tell(60, "{} gets it|{} gets {}", &[me, Word::The(subject)]),
+        None => template(60, "{} gets it|{} gets {}", &[me, Word::The(subject)]),
     }
 }
 
 /// Returns the story of a call that begins something.
-fn begins(call: &Call) -> Option<Box<Tale<'_>>> {
+fn begins(call: &Call) -> Option<Template<'_>> {
     let me = Word::Me;
     match call {
         Call::Publish { message, count }
         | Call::JsPublish { message, count, .. }
-        | Call::JsPublishAll { message, count, .. } => match Change::of_draft(message) {
+        | Call::JsPublishAll { message, count, .. } => match KeyChange::of_draft(message) {
             Some(change) => change.begins(),
             None => {
                 let what = Word::Some(&message.subject, u64::from(*count));
-                tell(46, "published|{} publishes {}", &[me, what])
+                template(46, "published|{} publishes {}", &[me, what])
             }
         },
         Call::Object(op) => {
             let words = [me, Word::Code(&op.name)];
             match op.act {
-                object::OpKind::Put => tell(46, "upload|{} uploads {}", &words),
-                object::OpKind::Get => tell(46, "download|{} downloads {}", &words),
-                object::OpKind::Delete => tell(46, "delete|{} deletes {}", &words),
+                object::OpKind::Put => template(46, "upload|{} uploads {}", &words),
+                object::OpKind::Get => template(46, "download|{} downloads {}", &words),
+                object::OpKind::Delete => template(46, "delete|{} deletes {}", &words),
                 _ => None,
             }
         }
         Call::Kv(op) if op.act == kv::OpKind::Watch => {
             let keys = op.keys.first().unwrap_or(&op.bucket);
-            tell(44, "{} watches|{} watches {}", &[me, Word::Code(keys)])
+            template(44, "{} watches|{} watches {}", &[me, Word::Code(keys)])
         }
-        Call::Kv(op) => Change::of(op).begins(),
+        Call::Kv(op) => KeyChange::of(op).begins(),
         _ => None,
     }
 }
 
 /// Returns the story of an event that matters to an application with a bucket.
-fn turns<'a>(scene: &Scene<'a>, turn: KvAppEvent, text: &'a str) -> Option<Box<Tale<'a>>> {
+fn turns<'a>(cx: &Context<'a>, turn: KvAppEvent, text: &'a str) -> Option<Template<'a>> {
     let me = Word::Me;
     match turn {
-        KvAppEvent::Leads => tell(92, "{} leads|{} is the leader now", &[me]),
+        KvAppEvent::Leads => template(92, "{} leads|{} is the leader now", &[me]),
         // The words are the server's, unless they are about the application.
         KvAppEvent::StepsDown if text.starts_with("it ") => {
-            warn(91, "{} steps down|{} is no longer the leader: {}", &[me, Word::Said(text)])
+            warning(91, "{} steps down|{} is no longer the leader: {}", &[me, Word::Said(text)])
         }
         KvAppEvent::StepsDown => {
-            warn(91, "{} steps down|{} was too late, and is no longer the leader", &[me])
+            warning(91, "{} steps down|{} was too late, and is no longer the leader", &[me])
         }
-        KvAppEvent::Loses => warn(84, "too late|{} was too late, and reads the key again", &[me]),
-        KvAppEvent::Reloads if is_routine(scene, Some(true)) => None,
+        KvAppEvent::Loses => {
+            warning(84, "too late|{} was too late, and reads the key again", &[me])
+        }
+        KvAppEvent::Reloads if is_routine(cx, Some(true)) => None,
         KvAppEvent::Reloads => match (text.split_once(" = "), text.strip_prefix("it has ")) {
             (Some((key, value)), _) => {
                 let words = [me, Word::Code(key), Word::Code(value)];
-                tell(85, "{} gets the change|{} gets the change: {} is {}", &words)
+                template(85, "{} gets the change|{} gets the change: {} is {}", &words)
             }
             (_, Some(values)) if values.starts_with("0 ") => {
-                tell(80, "{} finds nothing|{} finds no key that matches", &[me])
+                template(80, "{} finds nothing|{} finds no key that matches", &[me])
             }
-            (_, Some(_)) => tell(80, "{} reads|{} has the current values", &[me]),
-            _ => tell(85, "{} gets the change|{} gets the change: {}", &[me, Word::Said(text)]),
+            (_, Some(_)) => template(80, "{} reads|{} has the current values", &[me]),
+            _ => template(85, "{} gets the change|{} gets the change: {}", &[me, Word::Said(text)]),
         },
     }
 }

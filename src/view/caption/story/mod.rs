@@ -2,22 +2,23 @@
 //! packets.
 //!
 //! Each kind of event is one match arm that holds its weight, its label and its sentence, as
-//! `label|sentence`: `app` and `result` for applications, `server` for streams and their replicas,
-//! `reader` for consumers and mirrors, `outside` for faults, `way` for messages in flight. [`story`]
+//! `label|sentence`: `app` and `call_result` for applications, `server` for streams and their replicas,
+//! `consumer` for consumers and mirrors, `faults`, and `in_flight` for messages on their way. [`story`]
 //! picks the most important event of a step, and only that one is put into `words`. Consensus traffic
 //! alone has no story, and a repeated action of an application is told once.
 
 mod app;
-mod asked;
-mod fate;
-mod outside;
-mod reader;
-mod result;
+mod call;
+mod call_result;
+mod consumer;
+mod faults;
+mod in_flight;
+mod key_change;
+mod nouns;
 mod server;
 #[cfg(test)]
 mod tests;
-mod thing;
-mod way;
+mod unanswered;
 mod words;
 
 use std::mem::discriminant;
@@ -30,7 +31,7 @@ use crate::view::model::Caption;
 use crate::view::query::stream_content::{StoredMessage, get};
 use crate::world::{Event, Note, StreamView};
 
-use super::{Step, before};
+use super::{HopEvents, before};
 use words::Word;
 
 /// The meaning of a hop for a reader who follows the order, not the packets.
@@ -44,8 +45,8 @@ pub struct Story {
     pub label: String,
 }
 
-/// A story that is not yet put into words.
-struct Tale<'a> {
+/// A story whose words are not filled in yet.
+struct Template<'a> {
     weight: u8,
     /// True if something went wrong.
     fault: bool,
@@ -55,57 +56,58 @@ struct Tale<'a> {
     words: Vec<Word<'a>>,
 }
 
-fn tell<'a>(weight: u8, text: &'static str, words: &[Word<'a>]) -> Option<Box<Tale<'a>>> {
-    Some(Box::new(Tale { weight, fault: false, text, words: words.to_vec() }))
+/// Returns a template; the result is what every match arm gives.
+fn template<'a>(weight: u8, text: &'static str, words: &[Word<'a>]) -> Option<Template<'a>> {
+    Some(Template { weight, fault: false, text, words: words.to_vec() })
 }
 
 /// Does the same for something that went wrong.
-fn warn<'a>(weight: u8, text: &'static str, words: &[Word<'a>]) -> Option<Box<Tale<'a>>> {
-    Some(Box::new(Tale { weight, fault: true, text, words: words.to_vec() }))
+fn warning<'a>(weight: u8, text: &'static str, words: &[Word<'a>]) -> Option<Template<'a>> {
+    Some(Template { weight, fault: true, text, words: words.to_vec() })
 }
 
 /// Returns the story of a hop; none if the previous one still applies.
 pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
-    let step = Step { names, first: hop.first, end: hop.end };
-    let mut best: Option<(Scene<'_>, Box<Tale<'_>>)> = None;
+    let step = HopEvents { names, first: hop.first, end: hop.end };
+    let mut best: Option<(Context<'_>, Template<'_>)> = None;
     for event in step.events() {
-        let scene = Scene { step, event };
-        let told = match &event.kind {
-            EventKind::Note(Note::Server(note)) => server::told(&scene, note),
-            EventKind::Note(Note::Client(note)) => app::told(&scene, note),
-            EventKind::Arrived { sent, .. } => way::arrives(&scene, *sent),
-            EventKind::Dropped { sent, .. } => way::lost(&scene, *sent),
-            EventKind::Retransmitted { sent, .. } => way::late(&scene, *sent),
-            _ => outside::told(&scene),
+        let cx = Context { step, event };
+        let found = match &event.kind {
+            EventKind::Note(Note::Server(note)) => server::of_note(&cx, note),
+            EventKind::Note(Note::Client(note)) => app::of_note(&cx, note),
+            EventKind::Arrived { sent, .. } => in_flight::arrives(&cx, *sent),
+            EventKind::Dropped { sent, .. } => in_flight::lost(&cx, *sent),
+            EventKind::Retransmitted { sent, .. } => in_flight::late(&cx, *sent),
+            _ => faults::of_event(&cx),
         };
-        if let Some(tale) = told
+        if let Some(template) = found
             // Of equals the first: the later ones follow from it.
-            && best.as_ref().is_none_or(|(_, best)| tale.weight > best.weight)
+            && best.as_ref().is_none_or(|(_, best)| template.weight > best.weight)
         {
-            best = Some((scene, tale));
+            best = Some((cx, template));
         }
     }
-    let (scene, tale) = best?;
-    let Tale { weight, fault, text, words } = *tale;
+    let (cx, template) = best?;
+    let Template { weight, fault, text, words } = template;
     let (label, text) = text.split_once('|').unwrap_or((text, ""));
     let caption = match text {
-        "" => super::event(names, scene.event),
-        text => words::write(&scene, text, &words).done(),
+        "" => super::event(names, cx.event),
+        text => words::write(&cx, text, &words).build(),
     };
-    let named = words.iter().find_map(|word| word.process(&scene));
-    let name = names.world().short_name(named.unwrap_or(scene.event.place));
+    let named = words.iter().find_map(|word| word.process(&cx));
+    let name = names.world().short_name(named.unwrap_or(cx.event.place));
     let label = label.replace("{}", name);
     Some(Story { caption: Caption { class: hop.class, fault, ..caption }, weight, label })
 }
 
 /// An event and its step.
 #[derive(Debug, Clone, Copy)]
-struct Scene<'a> {
-    step: Step<'a>,
+struct Context<'a> {
+    step: HopEvents<'a>,
     event: &'a Event,
 }
 
-impl<'a> Scene<'a> {
+impl<'a> Context<'a> {
     fn names(&self) -> Names<'a> {
         self.step.names
     }
@@ -135,7 +137,7 @@ impl<'a> Scene<'a> {
         if let Some(message) = self.message(stream, seq) {
             return &message.subject;
         }
-        let stored = self.earlier(&|event| match &event.kind {
+        let stored = self.earlier(|event| match &event.kind {
             EventKind::Note(Note::Server(crate::server::Note::Stored {
                 stream: of,
                 seq: n,
@@ -152,7 +154,7 @@ impl<'a> Scene<'a> {
     }
 
     /// Returns the last matching event before this step.
-    fn earlier(&self, is: &dyn Fn(&'a Event) -> bool) -> Option<&'a Event> {
+    fn earlier(&self, is: impl Fn(&'a Event) -> bool) -> Option<&'a Event> {
         before(self.names(), self.step.first).find(|event| is(event))
     }
 

@@ -31,7 +31,7 @@ fn told_of(name: &str, text: &str) -> Vec<(String, Vec<(f64, Story)>)> {
     let mut next = steps.next();
     let history = &mut played.history;
     history.seek(begin);
-    let mut track = StepIndex::new(history.cursor());
+    let mut step_index = StepIndex::new(history.cursor());
     let filter = Filter::for_clusters(history.cursor().topology().clusters.len());
     let mut all = vec![(lesson.steps[0].title.clone(), Vec::new())];
     while history.cursor().position() < end && history.forward() {
@@ -40,7 +40,7 @@ fn told_of(name: &str, text: &str) -> Vec<(String, Vec<(f64, Story)>)> {
             all.push((lesson.steps[step].title.clone(), Vec::new()));
             next = steps.next();
         }
-        let hop = track.record(world, &filter, false);
+        let hop = step_index.record(world, &filter, false);
         if let Some(story) = hop.and_then(|hop| story(Names::new(world), &hop)) {
             let at = world.now().nanos() as f64 / 1e9;
             all.last_mut().unwrap().1.push((at, story));

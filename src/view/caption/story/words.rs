@@ -13,8 +13,8 @@ use crate::view::base::format::{brief, escaped, short, spelled};
 use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::bucket::{Kind, Place};
 
-use super::Scene;
-use super::thing::{noun, numbered};
+use super::Context;
+use super::nouns::{noun, numbered};
 
 /// The number of characters shown of a value.
 const VALUE: usize = 24;
@@ -65,12 +65,12 @@ pub(super) enum Word<'a> {
 }
 
 /// Returns one or more sentences.
-pub(super) fn write(scene: &Scene<'_>, text: &str, words: &[Word<'_>]) -> CaptionBuilder {
-    let mut out = CaptionBuilder::about(scene.event.id);
+pub(super) fn write(cx: &Context<'_>, text: &str, words: &[Word<'_>]) -> CaptionBuilder {
+    let mut out = CaptionBuilder::about(cx.event.id);
     let mut words = words.iter();
     for (n, part) in text.split("{}").enumerate() {
         if let Some(word) = (n > 0).then(|| words.next()).flatten() {
-            out = word.out(scene, out);
+            out = word.append_to(cx, out);
         }
         out = out.text(part);
     }
@@ -79,21 +79,21 @@ pub(super) fn write(scene: &Scene<'_>, text: &str, words: &[Word<'_>]) -> Captio
 
 impl Word<'_> {
     /// Returns the process that it names, if any.
-    pub(super) fn process(&self, scene: &Scene<'_>) -> Option<ProcId> {
+    pub(super) fn process(&self, cx: &Context<'_>) -> Option<ProcId> {
         match self {
-            Self::Me | Self::Alike => Some(scene.event.place),
+            Self::Me | Self::Alike => Some(cx.event.place),
             Self::Who(process) => Some(*process),
             _ => None,
         }
     }
 
-    fn out(&self, scene: &Scene<'_>, out: CaptionBuilder) -> CaptionBuilder {
-        let names = scene.names();
+    fn append_to(&self, cx: &Context<'_>, out: CaptionBuilder) -> CaptionBuilder {
+        let names = cx.names();
         let text = match self {
-            Self::Me => return out.who(names, scene.event.place),
-            Self::Who(process) => return out.who(names, *process),
-            Self::Alike => return out.all(names, &scene.alike()),
-            Self::Receivers => return out.all(names, &receivers(scene)),
+            Self::Me => return out.process(names, cx.event.place),
+            Self::Who(process) => return out.process(names, *process),
+            Self::Alike => return out.processes(names, &cx.alike()),
+            Self::Receivers => return out.processes(names, &receivers(cx)),
             Self::Plain(cluster, name) | Self::Stream(cluster, name) => {
                 let mut called = Kind::of_name(name).map_or(&***name, Kind::name).to_owned();
                 let streams = names.world().streams();
@@ -154,9 +154,9 @@ fn wait(span: Span) -> String {
 }
 
 /// Returns the receivers of the messages that are copied in this step.
-fn receivers(scene: &Scene<'_>) -> Vec<ProcId> {
+fn receivers(cx: &Context<'_>) -> Vec<ProcId> {
     let mut found = Vec::new();
-    for event in scene.step.events() {
+    for event in cx.step.events() {
         if let EventKind::Sent { to, frame, .. } = &event.kind
             && frame.copied_subject().is_some()
             && !found.contains(to)

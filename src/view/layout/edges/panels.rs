@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Ways, straightened};
+use super::{EdgeRouter, straightened};
 use crate::view::model::Point;
 
 /// The distance between parallel lines in the same room.
@@ -47,7 +47,7 @@ impl Plan {
     }
 }
 
-impl Ways<'_> {
+impl EdgeRouter<'_> {
     /// Returns a line for each pair of panels, from the first to the second.
     pub(in crate::view) fn joins(&self, pairs: &[(usize, usize)]) -> Vec<Vec<Point>> {
         let plans: Vec<Plan> = pairs.iter().map(|(a, b)| self.plan(*a, *b)).collect();
@@ -209,7 +209,7 @@ mod tests {
 
     /// Returns the lines, and checks that each has right angles, crosses no panel and covers no other.
     fn joins(panels: &[Rect], pairs: &[(usize, usize)]) -> Vec<Vec<Point>> {
-        let ways = Ways::new(VIEW, panels);
+        let ways = EdgeRouter::new(VIEW, panels);
         let laid = ways.joins(pairs);
         let legs = |way: &[Point]| way.windows(2).map(|leg| (leg[0], leg[1])).collect::<Vec<_>>();
         for (n, way) in laid.iter().enumerate() {

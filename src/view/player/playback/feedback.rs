@@ -45,7 +45,7 @@ impl Feedback {
             .iter()
             .skip(from)
             .take_while(|item| item.event < hop.end)
-            .filter(|item| item.sight.is_step(timeline.filter()))
+            .filter(|item| item.appearance.is_step(timeline.filter()))
             .map(|item| (item.event, self.screen_ms))
             .collect();
         self.pulses.extend(events);

@@ -129,8 +129,8 @@ fn without_motion_a_lesson_is_at_its_next_stop_at_once() {
 fn what_happened_is_told_in_few_moments_and_can_be_seen_again() {
     let mut player = player();
     player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(1, Some(0))));
-    let film = player.view_model().highlights.unwrap();
-    assert!(film.playing && (1..=5).contains(&film.moments.len()), "{film:#?}");
+    let highlights = player.view_model().highlights.unwrap();
+    assert!(highlights.playing && (1..=5).contains(&highlights.moments.len()), "{highlights:#?}");
     assert_eq!(messages(&player), 0, "it is shown from its beginning");
     assert_eq!(panel(&mut player).next, NextStep::Engine);
     while player.tick(16.0) {}
@@ -377,8 +377,8 @@ fn what_a_command_has_led_to_stays_told() {
         let model = player.view_model();
         let told = model.caption.text();
         assert!(told.contains("nowhere"), "{since} s after the crash: {told}");
-        let film = model.highlights.unwrap();
-        assert!(!film.moments.is_empty(), "its moments stay on the timeline");
+        let highlights = model.highlights.unwrap();
+        assert!(!highlights.moments.is_empty(), "its moments stay on the timeline");
     }
 }
 
@@ -389,8 +389,8 @@ fn the_first_moment_of_a_film_keeps_the_others_in_view() {
     ask(&mut player, LessonCommand::Next);
     ask(&mut player, LessonCommand::DoIt);
     let labels = |player: &mut Player| -> Vec<(String, u64)> {
-        let film = player.view_model().highlights.unwrap();
-        film.moments.iter().map(|moment| (moment.label.clone(), moment.position)).collect()
+        let highlights = player.view_model().highlights.unwrap();
+        highlights.moments.iter().map(|moment| (moment.label.clone(), moment.position)).collect()
     };
     let all = labels(&mut player);
     assert!(all.len() > 1, "{all:?}");

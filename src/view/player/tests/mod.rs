@@ -10,5 +10,5 @@ mod steps;
 mod tracing;
 
 use super::*;
-use crate::kernel::Span;
+use crate::kernel::{LoggedInput, Span};
 use crate::world::Input;

@@ -163,8 +163,8 @@ fn playing_shows_every_hop_slowly_and_comes_to_rest() {
     assert!(most_packets >= 2, "{most_packets}");
     assert!(ms > 2_000.0, "{ms} ms are too short to follow");
     assert!(captions.len() >= 6, "{captions:#?}");
-    let transport = player.view_model().playback;
-    assert!(!transport.playing && transport.at_rest && transport.at_head);
+    let playback = player.view_model().playback;
+    assert!(!playback.playing && playback.at_rest && playback.at_head);
     assert!(!player.is_active(), "no animation frames at rest");
 }
 

@@ -12,8 +12,8 @@ use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::caption;
 use crate::view::diagram::lanes::Folds;
-use crate::view::diagram::{self, Scene};
-use crate::view::events::filter::Sight;
+use crate::view::diagram::{self, DiagramInput};
+use crate::view::events::filter::Appearance;
 use crate::view::events::related::Related;
 use crate::view::events::step_index::Hop;
 use crate::view::events::wire;
@@ -211,14 +211,14 @@ impl ViewState {
         let end = timeline.history().end_position();
         let key = Key { now: Some(world.now()), end, ..self.key(timeline) };
         let (hints, folds) = (self.hints, &self.folds);
-        let track = timeline.index();
+        let step_index = timeline.index();
         let (selection, hover) = (&self.selection, &self.hover);
         self.cache.diagram.get(key, || {
             let selected = Related::new(head, selection);
             let pointed = Related::new(head, hover);
             let (selected, pointed) = (&selected, &pointed);
-            let scene = Scene { world, head, track, hints, folds, selected, pointed };
-            Arc::new(diagram::build(scene))
+            let input = DiagramInput { world, head, step_index, hints, folds, selected, pointed };
+            Arc::new(diagram::build(input))
         })
     }
 
@@ -281,15 +281,15 @@ impl ViewState {
         let key = Key { hints: None, ..self.key(timeline) };
         let world = timeline.world();
         let this = timeline.hop().filter(|hop| hop.position == world.position());
-        let track = timeline.index();
+        let step_index = timeline.index();
         let (selection, hover) = (&self.selection, &self.hover);
         self.cache.wire.get(key, || {
             let names = Names::new(world);
             let selected = Related::new(world, selection);
             let pointed = Related::new(world, hover);
-            let here = track.seen(world.sim().trace().len());
-            let sent = track.items().iter().take(here).rev();
-            let sent = sent.filter(|item| matches!(item.sight, Sight::Leaves(_)));
+            let here = step_index.seen(world.sim().trace().len());
+            let sent = step_index.items().iter().take(here).rev();
+            let sent = sent.filter(|item| matches!(item.appearance, Appearance::Leaves(_)));
             let mut lines: Vec<WireLine> = sent
                 .take(WIRE_LINES)
                 .filter_map(|item| {
@@ -342,7 +342,7 @@ impl ViewState {
     /// Returns the sliders of the selected link.
     fn sliders(&self, timeline: &Timeline, stage: &Stage) -> Option<Arc<LinkSliders>> {
         let Some(Entity::Link(a, b)) = self.selection else { return None };
-        link_sliders::tuner(timeline.world(), stage, a, b).map(Arc::new)
+        link_sliders::build(timeline.world(), stage, a, b).map(Arc::new)
     }
 }
 

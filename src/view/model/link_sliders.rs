@@ -182,7 +182,7 @@ mod tests {
     use crate::world::World;
     use crate::world::scenes::{one_order, two_regions};
 
-    fn tuner(player: &mut Player, a: &str, b: &str) -> LinkSliders {
+    fn sliders(player: &mut Player, a: &str, b: &str) -> LinkSliders {
         let [a, b] = [a, b].map(|name| player.world().process(name).unwrap());
         player.dispatch(PlayerCommand::Select(Some(Entity::link(a, b))));
         let model = player.view_model();
@@ -192,7 +192,7 @@ mod tests {
     #[test]
     fn every_slider_has_steps_in_order_with_what_is_and_what_was_among_them() {
         let mut player = Player::new(World::new(two_regions()).unwrap());
-        let before = tuner(&mut player, "eu-west/n1", "us-east/n1");
+        let before = sliders(&mut player, "eu-west/n1", "us-east/n1");
         assert_eq!(before.title, "All links eu-west–us-east");
         assert_eq!(before.reset(), None);
         for property in LinkProperty::ALL {
@@ -216,15 +216,15 @@ mod tests {
     fn a_turn_is_one_input_for_every_way_between_two_clusters_and_reset_takes_it_back() {
         let mut player = Player::new(World::new(two_regions()).unwrap());
         player.dispatch(PlayerCommand::SetReducedMotion(true));
-        let before = tuner(&mut player, "eu-west/n1", "us-east/n1");
+        let before = sliders(&mut player, "eu-west/n1", "us-east/n1");
         let step = before.at(LinkProperty::Latency) + 2;
         player
             .dispatch(PlayerCommand::ApplyInput(before.turn(LinkProperty::Latency, step).unwrap()));
-        let loss = tuner(&mut player, "eu-west/n1", "us-east/n1").turn(LinkProperty::Loss, 3);
+        let loss = sliders(&mut player, "eu-west/n1", "us-east/n1").turn(LinkProperty::Loss, 3);
         player.dispatch(PlayerCommand::ApplyInput(loss.unwrap()));
         let inputs = player.inputs();
         assert_eq!(inputs.len(), 2, "each turn is one input in the log");
-        let after = tuner(&mut player, "eu-west/n3", "us-east/n2");
+        let after = sliders(&mut player, "eu-west/n3", "us-east/n2");
         let now = after.steps(LinkProperty::Latency)[after.at(LinkProperty::Latency)];
         assert_eq!(LinkProperty::Latency.text(&now), "80 ms");
         assert_eq!(LinkProperty::Loss.text(&now), "5 %", "and the other stays");
@@ -235,7 +235,7 @@ mod tests {
         assert!(plates.iter().any(|plate| plate.label.text.contains("80 ms")));
         assert!(plates.len() <= 2, "that of the first and that of the selected: {plates:?}");
         player.dispatch(PlayerCommand::ApplyInput(after.reset().unwrap()));
-        let again = tuner(&mut player, "eu-west/n1", "us-east/n1");
+        let again = sliders(&mut player, "eu-west/n1", "us-east/n1");
         assert_eq!(again.reset(), None);
     }
 
@@ -244,13 +244,13 @@ mod tests {
         let mut player = Player::new(World::new(one_order()).unwrap());
         player.dispatch(PlayerCommand::SetReducedMotion(true));
         for (a, b) in [("us-east/n1", "us-east/n2"), ("us-east/n1", "checkout")] {
-            let tuned = tuner(&mut player, a, b);
+            let tuned = sliders(&mut player, a, b);
             assert_eq!(tuned.reset(), None, "{a} {b}");
             let turn = tuned.turn(LinkProperty::Latency, 9).unwrap();
             player.dispatch(PlayerCommand::ApplyInput(turn));
-            assert!(tuner(&mut player, a, b).reset().is_some());
+            assert!(sliders(&mut player, a, b).reset().is_some());
         }
-        let other = tuner(&mut player, "us-east/n1", "us-east/n3");
+        let other = sliders(&mut player, "us-east/n1", "us-east/n3");
         assert_eq!(other.reset(), None);
         let place = other.place.expect("it is drawn");
         // It covers no server.

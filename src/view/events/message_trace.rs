@@ -17,7 +17,7 @@ const RECENT: usize = 20_000;
 
 /// The part of one server in a message's path.
 #[derive(Debug, Clone, Copy)]
-pub struct Part<'a> {
+pub struct TraceHop<'a> {
     /// The server.
     pub at: ProcId,
     /// The process from which it got the message.
@@ -30,7 +30,7 @@ pub struct Part<'a> {
     pub stream: Option<&'a Arc<str>>,
 }
 
-impl<'a> Part<'a> {
+impl<'a> TraceHop<'a> {
     /// Reads an event; none if it is not part of a trace.
     pub fn of(names: Names<'a>, event: &'a Event) -> Option<Self> {
         let EventKind::Note(Note::Server(server::Note::Traced { subject, to, stream })) =
@@ -47,7 +47,7 @@ impl<'a> Part<'a> {
 
     /// Adds the receivers: "n3 and to ORDERS".
     pub fn goes_to(self, names: Names<'_>, out: CaptionBuilder) -> CaptionBuilder {
-        let out = out.all(names, self.to);
+        let out = out.processes(names, self.to);
         let Some(stream) = self.stream else { return out };
         let out = if self.to.is_empty() { out } else { out.text(" and to ") };
         out.stream(names.world().cluster_of(self.at).unwrap_or(0), stream)
@@ -60,9 +60,10 @@ impl<'a> Part<'a> {
 }
 
 /// Returns the path of the messages that were traced since `began`, as far as they have come.
-pub fn since(names: Names<'_>, began: Time) -> Vec<Part<'_>> {
+pub fn since(names: Names<'_>, began: Time) -> Vec<TraceHop<'_>> {
     let events = names.trace().iter().rev().take(RECENT).take_while(|event| event.at >= began);
-    let mut parts: Vec<Part<'_>> = events.filter_map(|event| Part::of(names, event)).collect();
+    let mut parts: Vec<TraceHop<'_>> =
+        events.filter_map(|event| TraceHop::of(names, event)).collect();
     parts.reverse();
     parts
 }
@@ -87,11 +88,11 @@ pub fn whole(names: Names<'_>, out: CaptionBuilder, began: Time) -> Option<Capti
     let parts = since(names, began);
     let first = parts.first()?;
     let out = out.text("The trace of ").message(first.subject).text(" leads from ");
-    let mut out = out.who(names, first.from?).text(" to ").who(names, first.at);
+    let mut out = out.process(names, first.from?).text(" to ").process(names, first.at);
     for part in &parts {
         out = match part.is_nowhere() {
             true => out.text(" and no further: no subscriber or stream wants it"),
-            false => part.goes_to(names, out.text(", from ").who(names, part.at).text(" to ")),
+            false => part.goes_to(names, out.text(", from ").process(names, part.at).text(" to ")),
         };
     }
     Some(out)

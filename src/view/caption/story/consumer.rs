@@ -10,84 +10,86 @@ use crate::server::{ConsumerNote, Note, Redelivery, SourcingNote};
 use crate::view::query::stream_content::last_seq;
 use crate::world;
 
-use super::asked::{Asked, is_routine};
-use super::thing::noun;
+use super::call::{AppCall, is_routine};
+use super::nouns::noun;
 use super::words::Word;
-use super::{Scene, Tale, tell, warn};
+use super::{Context, Template, template, warning};
 
 pub(super) fn consumer<'a>(
-    scene: &Scene<'a>,
+    cx: &Context<'a>,
     stream: &'a Arc<str>,
     consumer: &'a str,
     what: &'a ConsumerNote,
-) -> Option<Box<Tale<'a>>> {
-    let names = scene.names();
-    let view = names.world().consumer(scene.cluster(), stream, consumer);
-    let is_leader = view.as_ref().and_then(|view| view.leader()) == Some(scene.event.place);
-    let (name, of) = (Word::Code(consumer), scene.stream(stream));
-    let task = |seq: u64| Word::Item(scene.subject(stream, seq), seq);
+) -> Option<Template<'a>> {
+    let names = cx.names();
+    let view = names.world().consumer(cx.cluster(), stream, consumer);
+    let is_leader = view.as_ref().and_then(|view| view.leader()) == Some(cx.event.place);
+    let (name, of) = (Word::Code(consumer), cx.stream(stream));
+    let task = |seq: u64| Word::Item(cx.subject(stream, seq), seq);
     match what {
         // An object is read in chunks: only the end is told.
         ConsumerNote::Delivered(delivery)
-            if noun(&delivery.subject) == "chunk" || is_routine(scene, Some(true)) =>
+            if noun(&delivery.subject) == "chunk" || is_routine(cx, Some(true)) =>
         {
             None
         }
         ConsumerNote::Delivered(delivery) => {
             let what = Word::Item(&delivery.subject, delivery.seq);
             let to = Word::Who(names.listener(&delivery.to)?);
-            tell(38, "delivered|{} sends {} to {}", &[of, what, to])
+            template(38, "delivered|{} sends {} to {}", &[of, what, to])
         }
         ConsumerNote::Redelivered { delivery, why } => {
             let what = Word::Item(&delivery.subject, delivery.seq);
             let words = [of, what, Word::Who(names.listener(&delivery.to)?)];
             match why {
-                Redelivery::Nak => {
-                    tell(58, "delivered again|{} sends {} to {} again, because of the NAK", &words)
-                }
-                _ => tell(58, "delivered again|{} sends {} again, to {}", &words),
+                Redelivery::Nak => template(
+                    58,
+                    "delivered again|{} sends {} to {} again, because of the NAK",
+                    &words,
+                ),
+                _ => template(58, "delivered again|{} sends {} again, to {}", &words),
             }
         }
         ConsumerNote::AckWaitOver { seq } => {
             // The ack wait may differ between deliveries.
-            let began = scene.earlier(&|event| match &event.kind {
+            let began = cx.earlier(|event| match &event.kind {
                 EventKind::Note(world::Note::Server(Note::Consumer {
                     consumer: of, what, ..
                 })) => **of == *consumer && is_waited_for(what, *seq),
                 _ => false,
             });
-            let wait = began.map_or(Span::ZERO, |began| scene.event.at.since(began.at));
+            let wait = began.map_or(Span::ZERO, |began| cx.event.at.since(began.at));
             let text = "ack wait over|{} without an ack. {} will be delivered again";
-            warn(89, text, &[Word::Wait(wait), task(*seq)])
+            warning(89, text, &[Word::Wait(wait), task(*seq)])
         }
         ConsumerNote::GaveUp { seq, deliveries } => {
             if *deliveries == 1 {
                 let text = "gives up|Delivered once, and not acknowledged. The consumer gives up on {}, but \
                             the stream keeps it";
-                return warn(96, text, &[task(*seq)]);
+                return warning(96, text, &[task(*seq)]);
             }
             let text = "gives up|Delivered {} times, never acknowledged. The consumer gives up on {}, but \
                         the stream keeps it";
-            warn(96, text, &[Word::Spelled(*deliveries), task(*seq)])
+            warning(96, text, &[Word::Spelled(*deliveries), task(*seq)])
         }
         ConsumerNote::PullWaits { reply, .. } => {
             let by = names.listener(reply).filter(|by| !names.world().is_removed(*by))?;
-            let stream = scene.view(stream)?;
+            let stream = cx.view(stream)?;
             let words = [Word::Who(by), Word::Some(stream.config()?.subjects.first()?, 1)];
             // There may be a message for it a moment later.
             let delivered = view?.best()?.consumer.delivered().sseq;
             match delivered < last_seq(stream.best()?.stream) {
-                true => tell(36, "{} asks|{} asks for {}", &words),
-                false => tell(36, "{} asks|{} asks for {}, and has to wait", &words),
+                true => template(36, "{} asks|{} asks for {}", &words),
+                false => template(36, "{} asks|{} asks for {}, and has to wait", &words),
             }
         }
         ConsumerNote::Stalled { pending: 1 } => {
             let text = "limit reached|One delivery waits for an ack. That is the limit, so {} sends no more";
-            tell(66, text, &[of])
+            template(66, text, &[of])
         }
         ConsumerNote::Stalled { pending } => {
             let text = "limit reached|{} deliveries wait for an ack. That is the limit, so {} sends no more";
-            tell(66, text, &[Word::Spelled(*pending), of])
+            template(66, text, &[Word::Spelled(*pending), of])
         }
         ConsumerNote::Created => {
             // A consumer without a durable name belongs to a reader, and is no story.
@@ -95,14 +97,14 @@ pub(super) fn consumer<'a>(
             if view.replicas.len() > 1 || view.config()?.durable_name.is_empty() {
                 return None;
             }
-            tell(72, "new consumer|{} has a new consumer: {}", &[of, name])
+            template(72, "new consumer|{} has a new consumer: {}", &[of, name])
         }
         ConsumerNote::Updated if is_leader => {
-            tell(72, "changed|Consumer {} has a new configuration", &[name])
+            template(72, "changed|Consumer {} has a new configuration", &[name])
         }
         // Other consumers are deleted with their stream or reader.
-        ConsumerNote::Deleted if view.is_none() && is_asked_for(scene) => {
-            tell(72, "deleted|Consumer {} of {} is deleted", &[name, of])
+        ConsumerNote::Deleted if view.is_none() && is_asked_for(cx) => {
+            template(72, "deleted|Consumer {} of {} is deleted", &[name, of])
         }
         _ => None,
     }
@@ -119,54 +121,54 @@ fn is_waited_for(what: &ConsumerNote, seq: u64) -> bool {
     }
 }
 
-fn is_asked_for(scene: &Scene<'_>) -> bool {
-    Asked::of(scene).is_some_and(|asked| match &*asked.op.call {
+fn is_asked_for(cx: &Context<'_>) -> bool {
+    AppCall::of(cx).is_some_and(|app_call| match &*app_call.op.call {
         Call::Api { subject, .. } => subject.contains(".CONSUMER.DELETE."),
         _ => false,
     })
 }
 
 pub(super) fn sourcing<'a>(
-    scene: &Scene<'a>,
+    cx: &Context<'a>,
     stream: &'a Arc<str>,
     origin: &'a str,
     kind: Kind,
     what: &'a SourcingNote,
-) -> Option<Box<Tale<'a>>> {
-    let (name, from) = (scene.stream(stream), Word::Code(origin));
+) -> Option<Template<'a>> {
+    let (name, from) = (cx.stream(stream), Word::Code(origin));
     match what {
         SourcingNote::Following { after: 0, .. } => {
-            tell(58, "connected|{} is connected to {}", &[name, from])
+            template(58, "connected|{} is connected to {}", &[name, from])
         }
         SourcingNote::Following { after, .. } => {
             let text = "continues|{} is connected to {} again, and continues after message {}";
-            tell(78, text, &[name, from, Word::Number(*after)])
+            template(78, text, &[name, from, Word::Number(*after)])
         }
         SourcingNote::Accepted { seq } => {
-            let (before, now) = subjects(scene)?;
+            let (before, now) = subjects(cx)?;
             let words = [name, Word::The(now), Word::Number(*seq), from, Word::Code(now)];
             match kind == Kind::Source && before != now {
-                true => tell(75, "copied|{} copies {}: message {} of {}, as {}", &words),
-                false => tell(75, "copied|{} copies {}: message {} of {}", &words),
+                true => template(75, "copied|{} copies {}: message {} of {}, as {}", &words),
+                false => template(75, "copied|{} copies {}: message {} of {}", &words),
             }
         }
         SourcingNote::Duplicate { seq } => {
             let text = "duplicate|{} has message {} of {} already, so it is not stored again";
-            tell(76, text, &[name, Word::Number(*seq), from])
+            template(76, text, &[name, Word::Number(*seq), from])
         }
         SourcingNote::Refused { err_code, description } => {
             let text = "rejected|{} cannot copy from {}: {}";
             // The origin is still starting: the server asks again a moment later.
             let weight =
                 if *err_code == ApiError::CLUSTER_NOT_AVAILABLE.err_code { 30 } else { 80 };
-            warn(weight, text, &[name, from, Word::Code(description)])
+            warning(weight, text, &[name, from, Word::Code(description)])
         }
         SourcingNote::NotAccepted { seq, description } => {
             let text = "not copied|{} cannot store message {} of {}: {}";
-            warn(84, text, &[name, Word::Number(*seq), from, Word::Code(description)])
+            warning(84, text, &[name, Word::Number(*seq), from, Word::Code(description)])
         }
         SourcingNote::NoAnswer | SourcingNote::Stalled => {
-            let before = scene.earlier(&|event| match &event.kind {
+            let before = cx.earlier(|event| match &event.kind {
                 EventKind::Note(world::Note::Server(Note::Sourcing {
                     stream: of, what, ..
                 })) => {
@@ -177,19 +179,19 @@ pub(super) fn sourcing<'a>(
             if before.is_some() {
                 return None;
             }
-            warn(54, "no contact|{} has no contact with {}, and keeps trying", &[name, from])
+            warning(54, "no contact|{} has no contact with {}, and keeps trying", &[name, from])
         }
         SourcingNote::Asked | SourcingNote::Lost | SourcingNote::Ended => None,
     }
 }
 
 /// Returns the subject of the message that arrived in this step, and the one it is stored under.
-fn subjects<'a>(scene: &Scene<'a>) -> Option<(&'a str, &'a str)> {
-    let arrived = scene.step.events().find_map(|event| match &event.kind {
-        EventKind::Arrived { sent, .. } => scene.names().sent(*sent)?.2.message(),
+fn subjects<'a>(cx: &Context<'a>) -> Option<(&'a str, &'a str)> {
+    let arrived = cx.step.events().find_map(|event| match &event.kind {
+        EventKind::Arrived { sent, .. } => cx.names().sent(*sent)?.2.message(),
         _ => None,
     });
-    let stored = scene.step.events().find_map(|event| match &event.kind {
+    let stored = cx.step.events().find_map(|event| match &event.kind {
         EventKind::Note(world::Note::Server(Note::Stored { subject, .. })) => Some(&**subject),
         EventKind::Sent { frame, .. } => frame.copied_subject(),
         _ => None,

@@ -1,9 +1,9 @@
-//! The transport: the current position in time, and the controls that change it.
+//! The playback bar: the current position in time, and the controls that change it.
 
 use crate::kernel::{BranchId, Time};
 use crate::view::base::traffic_class::Class;
 
-/// The transport at a moment.
+/// The playback bar at a moment.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PlaybackView {
     /// True if it plays.
@@ -49,7 +49,7 @@ pub struct PlaybackView {
     pub at_rest: bool,
 }
 
-/// Work that takes more than one frame.
+/// Work that takes more than one tick.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Busy {
     /// Its description: "Running until idle", "Storing photo.png".

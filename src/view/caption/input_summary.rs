@@ -10,7 +10,7 @@ use super::describe_call;
 pub fn describe_input(input: &Input) -> String {
     match input {
         Input::Call { client, call } => {
-            let said = describe_call(CaptionBuilder::default().text(client), call).done().text();
+            let said = describe_call(CaptionBuilder::default().text(client), call).build().text();
             said.trim_end_matches('.').to_owned()
         }
         Input::AddClient(spec) => format!("{} is added", spec.name),

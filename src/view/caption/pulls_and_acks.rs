@@ -36,7 +36,7 @@ impl Pull {
 
     /// Adds " asks n2 for 3 messages of consumer work".
     pub(super) fn asks(&self, names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
-        let out = out.text(" asks ").who(names, to).text(" for ");
+        let out = out.text(" asks ").process(names, to).text(" for ");
         consumer(names, out.text(&count(self.batch, "message")), to, &self.stream, &self.consumer)
     }
 
@@ -49,13 +49,13 @@ impl Pull {
     ) -> CaptionBuilder {
         let out = out.text(" passes the request for ").text(&count(self.batch, "message"));
         let out = consumer(names, out, to, &self.stream, &self.consumer);
-        leads_it(names, out.text(" to ").who(names, to), to, &self.stream, &self.consumer)
+        leads_it(names, out.text(" to ").process(names, to), to, &self.stream, &self.consumer)
     }
 }
 
 /// An ack, NAK, term or progress report for a delivered message.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Answered {
+pub struct AckMessage {
     /// The delivery it is for.
     pub delivery: Delivery,
     kind: Kind,
@@ -69,7 +69,7 @@ enum Kind {
     InProgress,
 }
 
-impl Answered {
+impl AckMessage {
     /// Parses one; none if the message is not one.
     pub fn of(message: &Message) -> Option<Self> {
         let delivery = Delivery::parse(&message.subject)?;
@@ -107,7 +107,7 @@ impl Answered {
 
     /// Adds " sends n2 the ack for sequence 3 of consumer work".
     pub(super) fn says(&self, names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
-        let out = out.text(" sends ").who(names, to).text(" ").text(&self.words());
+        let out = out.text(" sends ").process(names, to).text(" ").text(&self.words());
         consumer(names, out, to, &self.delivery.stream, &self.delivery.consumer)
     }
 
@@ -120,7 +120,7 @@ impl Answered {
     ) -> CaptionBuilder {
         let Delivery { stream, consumer: name, .. } = &self.delivery;
         let out = out.text(" passes ").text(&self.words());
-        let out = consumer(names, out, to, stream, name).text(" to ").who(names, to);
+        let out = consumer(names, out, to, stream, name).text(" to ").process(names, to);
         leads_it(names, out, to, stream, name)
     }
 }
@@ -176,13 +176,13 @@ mod tests {
     fn an_answer_is_told_in_a_word() {
         let tag = |text: &'static str| {
             let subject = "$JS.ACK.ORDERS.work.2.7.9.1767603601000000000.3";
-            Answered::of(&Message::new(subject, text)).map(|answered| answered.tag())
+            AckMessage::of(&Message::new(subject, text)).map(|answered| answered.tag())
         };
         assert_eq!(tag(""), Some("ack 7".to_owned()));
         assert_eq!(tag("+ACK"), Some("ack 7".to_owned()));
         assert_eq!(tag("-NAK {\"delay\":5}"), Some("nak 7".to_owned()));
         assert_eq!(tag("+WPI"), Some("in progress 7".to_owned()));
         assert_eq!(tag("+TERM no"), Some("term 7".to_owned()));
-        assert_eq!(Answered::of(&Message::new("orders.new", "+ACK")), None);
+        assert_eq!(AckMessage::of(&Message::new("orders.new", "+ACK")), None);
     }
 }

@@ -1,4 +1,4 @@
-//! The fate of a message whose sender got no answer, and the writer that an update lost against.
+//! Messages whose senders got no answer, and the writer that an update lost against.
 
 use std::sync::Arc;
 
@@ -11,14 +11,14 @@ use crate::view::query::stream_content::{StoredMessage, newest};
 use crate::world;
 
 use super::words::Word;
-use super::{Scene, Tale, tell};
+use super::{Context, Template, template};
 
 /// The number of newest messages to search.
 const RECENT: usize = 50;
 
 /// Returns the stored message of a publish, if any stream has it.
-pub(super) fn stored<'a>(scene: &Scene<'a>, op: &OpRecord) -> Option<&'a Arc<StoredMessage>> {
-    let streams = scene.names().world().streams();
+pub(super) fn stored<'a>(cx: &Context<'a>, op: &OpRecord) -> Option<&'a Arc<StoredMessage>> {
+    let streams = cx.names().world().streams();
     let mut all = streams.iter().filter_map(|view| Some(newest(view.best()?.stream).take(RECENT)));
     all.find_map(|mut newest| newest.find(|stored| is(op, stored)))
 }
@@ -35,8 +35,8 @@ fn is(op: &OpRecord, stored: &StoredMessage) -> bool {
 
 /// Returns the last publish without an answer that is stored all the same: the message, its sender, and
 /// whether the sender has given up.
-pub(super) fn unanswered<'a>(scene: &Scene<'a>) -> Option<(&'a Arc<StoredMessage>, ProcId, bool)> {
-    let mut clients = scene.names().world().clients();
+pub(super) fn unanswered<'a>(cx: &Context<'a>) -> Option<(&'a Arc<StoredMessage>, ProcId, bool)> {
+    let mut clients = cx.names().world().clients();
     clients.find_map(|(by, _, client)| {
         client.ops().rev().find_map(|(_, op)| {
             let has_given_up = match op.outcome.as_deref() {
@@ -44,30 +44,33 @@ pub(super) fn unanswered<'a>(scene: &Scene<'a>) -> Option<(&'a Arc<StoredMessage
                 Some(Outcome::TimedOut { .. } | Outcome::ConnectionLost) => true,
                 Some(_) => return None,
             };
-            Some((stored(scene, op)?, by, has_given_up))
+            Some((stored(cx, op)?, by, has_given_up))
         })
     })
 }
 
 /// Returns the story of a message that is stored although its sender has given up.
-pub(super) fn survives<'a>(scene: &Scene<'a>, message: &StoredMessage) -> Option<Box<Tale<'a>>> {
-    let (found, by, has_given_up) = unanswered(scene)?;
+pub(super) fn stored_after_all<'a>(
+    cx: &Context<'a>,
+    message: &StoredMessage,
+) -> Option<Template<'a>> {
+    let (found, by, has_given_up) = unanswered(cx)?;
     if !has_given_up || found.seq != message.seq || found.subject != message.subject {
         return None;
     }
     let words = [Word::The(&found.subject), Word::Who(by)];
-    tell(97, "stored after all|{} is stored, although {} never got an ack", &words)
+    template(97, "stored after all|{} is stored, although {} never got an ack", &words)
 }
 
 /// Returns the publisher of a message in a stream.
-pub(super) fn writer(scene: &Scene<'_>, stream: &str, seq: u64) -> Option<ProcId> {
-    let stored = scene.earlier(&|event| match &event.kind {
+pub(super) fn writer(cx: &Context<'_>, stream: &str, seq: u64) -> Option<ProcId> {
+    let stored = cx.earlier(|event| match &event.kind {
         EventKind::Note(world::Note::Server(Note::Stored { stream: of, seq: n, .. })) => {
             **of == *stream && *n == seq
         }
         _ => false,
     });
-    causes(scene.names(), stored?.id).find_map(|cause| match &cause.kind {
+    causes(cx.names(), stored?.id).find_map(|cause| match &cause.kind {
         EventKind::Sent { frame: Frame::Client(ClientOp::Pub(_)), .. } => Some(cause.place),
         _ => None,
     })

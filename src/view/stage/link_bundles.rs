@@ -7,8 +7,8 @@ use crate::view::base::format::{count, link_properties};
 use crate::view::layout::labels::LabelPlacer;
 use crate::view::model::{LinkKind, LinkLine, LinkState, Point, Rect};
 
-use super::View;
-use super::links::{finished, leaf_line, line, state};
+use super::StageContext;
+use super::links::{leaf_line, line, state, with_label};
 
 /// An end of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -20,7 +20,7 @@ enum End {
 }
 
 /// Draws the lines of all folded clusters.
-pub(super) fn draw(view: View<'_>, room: &mut LabelPlacer) -> Vec<LinkLine> {
+pub(super) fn draw(view: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<LinkLine> {
     let mut bundles: Vec<([End; 2], Vec<[ProcId; 2]>)> = Vec::new();
     let world = view.names.world();
     if !view.layout.clusters.iter().any(|cluster| cluster.folded) {
@@ -49,19 +49,19 @@ pub(super) fn draw(view: View<'_>, room: &mut LabelPlacer) -> Vec<LinkLine> {
         });
         let first = !told.contains(&joined);
         told.push(joined);
-        drawn.extend(bundle(view, room, ends, &pairs, first));
+        drawn.extend(bundle(view, placer, ends, &pairs, first));
     }
     drawn
 }
 
-fn end(view: View<'_>, server: ProcId) -> Option<End> {
+fn end(view: StageContext<'_>, server: ProcId) -> Option<End> {
     let cluster = view.names.world().cluster_of(server)?;
     let folded = view.layout.clusters.get(cluster)?.folded;
     Some(if folded { End::Cluster(cluster) } else { End::Server(cluster, server) })
 }
 
 /// Returns the box of an end.
-fn place(view: View<'_>, end: End) -> Option<Rect> {
+fn place(view: StageContext<'_>, end: End) -> Option<Rect> {
     match end {
         End::Cluster(cluster) => view.layout.clusters.get(cluster).map(|cluster| cluster.panel),
         End::Server(cluster, server) => {
@@ -76,8 +76,8 @@ fn place(view: View<'_>, end: End) -> Option<Rect> {
 }
 
 fn bundle(
-    view: View<'_>,
-    room: &mut LabelPlacer,
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
     ends: [End; 2],
     pairs: &[[ProcId; 2]],
     first_line: bool,
@@ -123,7 +123,7 @@ fn bundle(
         .then(|| format!("{} of {} broken", broken.len(), pairs.len()));
     let spec = link.map(|link| link.spec).or_else(|| Some(world.cluster_link(a, b)?.link));
     let usual = if first_line { None } else { spec };
-    let mut drawn = finished(view, room, drawn, (link, usual), partly.as_deref());
+    let mut drawn = with_label(view, placer, drawn, (link, usual), partly.as_deref());
     let [one, other] = ends.map(|end| name(view, end));
     let how = partly.unwrap_or_else(|| words(told, spec));
     let links = count(pairs.len() as u64, "leaf link");
@@ -140,7 +140,7 @@ fn words(state: LinkState, spec: Option<LinkSpec>) -> String {
     }
 }
 
-fn name(view: View<'_>, end: End) -> String {
+fn name(view: StageContext<'_>, end: End) -> String {
     match end {
         End::Cluster(cluster) => view.names.cluster(cluster).to_owned(),
         End::Server(_, server) => view.names.name(server),

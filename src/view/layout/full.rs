@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::places::{ClusterSlots, Side, rows_of};
+use super::slots::{ClusterSlots, Side, rows_of};
 use super::{ClusterLayout, EDGE, Point, Rect, SMALL, in_order, order, pad};
 
 /// The height of an app's pill, and of one that shows only its name.

@@ -12,20 +12,20 @@ use crate::world::Note;
 use crate::world::bucket::Place;
 
 use super::app::is_app;
-use super::asked::Asked;
-use super::thing::Change;
+use super::call::AppCall;
+use super::key_change::KeyChange;
 use super::words::Word;
-use super::{Scene, Tale, fate, tell, warn};
+use super::{Context, Template, template, unanswered, warning};
 
 pub(super) fn ended<'a>(
-    scene: &Scene<'a>,
-    asked: Asked<'a>,
+    cx: &Context<'a>,
+    app_call: AppCall<'a>,
     outcome: &'a Outcome,
-) -> Option<Box<Tale<'a>>> {
-    let (me, op) = (Word::Me, asked.op);
-    if asked.is_routine(scene, None) {
+) -> Option<Template<'a>> {
+    let (me, op) = (Word::Me, app_call.op);
+    if app_call.is_routine(cx, None) {
         return match (outcome, &*op.call) {
-            (Outcome::Kv(Ok(_)), Call::Kv(call)) => Change::of(call).is_repeated(),
+            (Outcome::Kv(Ok(_)), Call::Kv(call)) => KeyChange::of(call).repeated(),
             _ => None,
         };
     }
@@ -35,49 +35,49 @@ pub(super) fn ended<'a>(
         _ => "",
     };
     let is_whole = op.part_of.is_none();
-    if let Some(tale) = looked_up(&op.call, outcome).filter(|_| is_whole && !is_app(scene)) {
-        return Some(tale);
+    if let Some(template) = looked_up(&op.call, outcome).filter(|_| is_whole && !is_app(cx)) {
+        return Some(template);
     }
     match (outcome, &*op.call) {
-        (Outcome::Acked { acks, .. }, _) if is_whole => acked(scene, op, subject, acks),
+        (Outcome::Acked { acks, .. }, _) if is_whole => acked(cx, op, subject, acks),
         // A 404 is no error here: the missing thing is about to be created.
         (Outcome::Replies(replies), _) if is_whole && refusal(replies)? != 404 => {
-            warn(88, "error|{} gets an error: {}", &[me, Word::Refusal(replies.last()?)])
+            warning(88, "error|{} gets an error: {}", &[me, Word::Refusal(replies.last()?)])
         }
         (Outcome::TimedOut { after, .. }, Call::JsPublish { .. }) => {
             let words = [me, Word::Wait(*after), Word::The(subject)];
-            match fate::stored(scene, op) {
+            match unanswered::stored(cx, op) {
                 Some(_) => {
                     let text = "no answer|{} gives up after {}, and cannot tell whether {} was stored. It was";
-                    warn(91, text, &words)
+                    warning(91, text, &words)
                 }
                 None => {
                     let text =
                         "no answer|{} gives up after {}, and cannot tell whether {} was stored";
-                    warn(91, text, &words)
+                    warning(91, text, &words)
                 }
             }
         }
         (Outcome::TimedOut { after, .. }, _) => {
-            warn(70, "no answer|{} gives up after {}", &[me, Word::Wait(*after)])
+            warning(70, "no answer|{} gives up after {}", &[me, Word::Wait(*after)])
         }
-        (Outcome::NoResponders, Call::JsPublish { .. }) => no_responders(scene, asked, subject),
+        (Outcome::NoResponders, Call::JsPublish { .. }) => no_responders(cx, app_call, subject),
         (Outcome::ConnectionLost, Call::JsPublish { .. }) => {
             let text = "no answer|{} loses its connection, and cannot tell whether {} was stored";
-            warn(86, text, &[me, Word::The(subject)])
+            warning(86, text, &[me, Word::The(subject)])
         }
         (Outcome::Fetched { messages, .. }, _) if !op.own => {
             let got = Word::Some(&messages.first()?.subject, messages.len() as u64);
-            tell(70, "{} gets it|{} gets {}", &[me, got])
+            template(70, "{} gets it|{} gets {}", &[me, got])
         }
-        (Outcome::Kv(result), Call::Kv(call)) => bucket(scene, op.started, call, result),
+        (Outcome::Kv(result), Call::Kv(call)) => bucket(cx, op.started, call, result),
         (Outcome::Object(result), Call::Object(call)) => store(call, result),
         _ => None,
     }
 }
 
 /// Returns the story of a stream or consumer that a person looked up at the console.
-fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Box<Tale<'a>>> {
+fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Template<'a>> {
     let (Call::Api { subject, .. }, Outcome::Replies(replies)) = (call, outcome) else {
         return None;
     };
@@ -87,8 +87,10 @@ fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Box<Tale<'a>>> {
     let (what, rest) = subject.strip_prefix("$JS.API.")?.split_once(".INFO.")?;
     let name = Word::Code(rest.rsplit('.').next()?);
     match what {
-        "STREAM" => tell(39, "info|{} looks up the state of {}", &[Word::Me, name]),
-        "CONSUMER" => tell(39, "info|{} looks up the state of the consumer {}", &[Word::Me, name]),
+        "STREAM" => template(39, "info|{} looks up the state of {}", &[Word::Me, name]),
+        "CONSUMER" => {
+            template(39, "info|{} looks up the state of the consumer {}", &[Word::Me, name])
+        }
         _ => None,
     }
 }
@@ -99,8 +101,8 @@ fn refusal(answers: &[Message]) -> Option<u16> {
 }
 
 /// Returns whether a server has had such a note since a time.
-fn has_told(scene: &Scene<'_>, since: Time, is: &dyn Fn(&server::Note) -> bool) -> bool {
-    let found = scene.earlier(&|event| {
+fn has_server_noted(cx: &Context<'_>, since: Time, is: impl Fn(&server::Note) -> bool) -> bool {
+    let found = cx.earlier(|event| {
         event.at < since || matches!(&event.kind, EventKind::Note(Note::Server(note)) if is(note))
     });
     found.is_some_and(|event| event.at >= since)
@@ -108,28 +110,28 @@ fn has_told(scene: &Scene<'_>, since: Time, is: &dyn Fn(&server::Note) -> bool) 
 
 /// Returns the story of a publish that the stream has acknowledged or rejected.
 fn acked<'a>(
-    scene: &Scene<'a>,
+    cx: &Context<'a>,
     op: &'a OpRecord,
     subject: &'a str,
     acks: &'a [Message],
-) -> Option<Box<Tale<'a>>> {
+) -> Option<Template<'a>> {
     let (me, last, what) = (Word::Me, acks.last()?, Word::The(subject));
     // Of several, one error matters more than all acks.
     if let Some(refused) = acks.iter().find(|ack| is_error(ack)) {
         // The rejection has its own story with the reason.
-        return warn(60, "error|{} gets the error: {}", &[me, Word::Refusal(refused)]);
+        return warning(60, "error|{} gets the error: {}", &[me, Word::Refusal(refused)]);
     }
     let ack = serde_json::from_slice::<PubAck>(&last.payload).ok()?;
     if ack.duplicate {
-        return tell(88, "duplicate|{} gets the ack: the stream had {} already", &[me, what]);
+        return template(88, "duplicate|{} gets the ack: the stream had {} already", &[me, what]);
     }
     if let Call::JsPublish { message, .. } = &*op.call
-        && let Some(change) = Change::of_draft(message)
+        && let Some(change) = KeyChange::of_draft(message)
     {
-        return changed(scene, op.started, change);
+        return changed(cx, op.started, change);
     }
     let told = |reason: Option<Removal>| {
-        has_told(scene, op.started, &|note| match note {
+        has_server_noted(cx, op.started, |note| match note {
             server::Note::Removed { stream, reason: why, .. } => {
                 **stream == *ack.stream && Some(*why) == reason
             }
@@ -140,32 +142,32 @@ fn acked<'a>(
     match acks.len() as u64 {
         // The effect on other messages matters more than the ack.
         _ if told(Some(Removal::Limit)) => None,
-        _ if told(None) => tell(86, "ack|{} gets the ack all the same", &[me]),
-        1 => tell(82, "ack|{} gets the ack. {} is safe", &[me, what]),
-        2 => tell(82, "acks|{} gets both acks. {}s are safe", &[me, what]),
-        n => tell(82, "acks|{} gets all {} acks. {}s are safe", &[me, Word::Spelled(n), what]),
+        _ if told(None) => template(86, "ack|{} gets the ack all the same", &[me]),
+        1 => template(82, "ack|{} gets the ack. {} is safe", &[me, what]),
+        2 => template(82, "acks|{} gets both acks. {}s are safe", &[me, what]),
+        n => template(82, "acks|{} gets all {} acks. {}s are safe", &[me, Word::Spelled(n), what]),
     }
 }
 
 /// Returns the story of a written key.
-fn changed<'a>(scene: &Scene<'a>, since: Time, change: Change<'a>) -> Option<Box<Tale<'a>>> {
+fn changed<'a>(cx: &Context<'a>, since: Time, change: KeyChange<'a>) -> Option<Template<'a>> {
     let is_purge =
         |note: &server::Note| matches!(note, server::Note::Removed { reason: Removal::Rollup, .. });
-    if change.act == kv::OpKind::Purge && has_told(scene, since, &is_purge) {
+    if change.act == kv::OpKind::Purge && has_server_noted(cx, since, is_purge) {
         return None;
     }
-    change.is_done()
+    change.succeeded()
 }
 
 /// Returns the story of a publish without responders, with the reason.
 fn no_responders<'a>(
-    scene: &Scene<'a>,
-    asked: Asked<'a>,
+    cx: &Context<'a>,
+    app_call: AppCall<'a>,
     subject: &'a str,
-) -> Option<Box<Tale<'a>>> {
-    let (names, me) = (scene.names(), Word::Me);
+) -> Option<Template<'a>> {
+    let (names, me) = (cx.names(), Word::Me);
     let server =
-        names.world().client(asked.by).and_then(|client| client.connection().connected_to());
+        names.world().client(app_call.by).and_then(|client| client.connection().connected_to());
     let found = server.and_then(|server| Some((server, names.stream_for(server, subject)?)));
     if let Some((server, (Entity::Stream { cluster, name }, leader))) = found {
         let stream = Word::Stream(cluster, names.world().stream(cluster, &name)?.name);
@@ -173,18 +175,18 @@ fn no_responders<'a>(
             None => {
                 let text =
                     "no responders|{} has no leader, so {} gets an error at once: no responders";
-                warn(90, text, &[stream, me])
+                warning(90, text, &[stream, me])
             }
             // The stream exists, but its leader cannot be reached.
             Some(_) if !names.world().faults().is_empty() => {
                 let text = "no responders|{} cannot reach the leader of {}, so {} gets an error at once: no \
                             responders";
-                warn(90, text, &[Word::Who(server), stream, me])
+                warning(90, text, &[Word::Who(server), stream, me])
             }
             Some(_) => {
                 let text = "no responders|{} is so new that {} does not know it yet. {} gets an error at \
                             once, and can try again";
-                warn(90, text, &[stream, Word::Who(server), me])
+                warning(90, text, &[stream, Word::Who(server), me])
             }
         };
     }
@@ -193,25 +195,25 @@ fn no_responders<'a>(
         Some(domain) => {
             let text =
                 "no responders|{} does not answer, so {} gets an error at once: no responders";
-            warn(90, text, &[Word::Code(domain), me])
+            warning(90, text, &[Word::Code(domain), me])
         }
         None => {
             let text = "no responders|No one takes {}, so {} gets an error at once: no responders";
-            warn(90, text, &[Word::The(subject), me])
+            warning(90, text, &[Word::The(subject), me])
         }
     }
 }
 
 fn bucket<'a>(
-    scene: &Scene<'a>,
+    cx: &Context<'a>,
     since: Time,
     op: &'a kv::Op,
     result: &'a Result<kv::KvResult, kv::KvError>,
-) -> Option<Box<Tale<'a>>> {
+) -> Option<Template<'a>> {
     let (me, key) = (Word::Me, Word::Code(&op.key));
     match result {
         Ok(kv::KvResult::Revision(_) | kv::KvResult::Done) if !op.key.is_empty() => {
-            changed(scene, since, Change::of(op))
+            changed(cx, since, KeyChange::of(op))
         }
         Ok(kv::KvResult::Entry(entry)) => {
             let words = [me, key, Word::Value(&entry.value), Word::Number(entry.revision)];
@@ -219,51 +221,55 @@ fn bucket<'a>(
                 Some(Place::Key { bucket, key }) => bucket == op.bucket && key == op.key,
                 _ => false,
             };
-            let is_old = scene.names().world().streams().iter().any(|view| {
+            let is_old = cx.names().world().streams().iter().any(|view| {
                 let mut newer = view.best().into_iter().flat_map(|best| newest(best.stream));
                 newer.any(|message| message.seq > entry.revision && is_newer(&message.subject))
             });
             match is_old && op.revision.is_none() {
-                true => {
-                    warn(88, "old value|{} reads {}: it is {}. That value is out of date", &words)
-                }
-                false => tell(80, "value|{} reads {}: it is {}, at revision {}", &words),
+                true => warning(
+                    88,
+                    "old value|{} reads {}: it is {}. That value is out of date",
+                    &words,
+                ),
+                false => template(80, "value|{} reads {}: it is {}, at revision {}", &words),
             }
         }
         Ok(kv::KvResult::Entries(entries)) => {
             let words = [me, key, Word::Spelled(entries.len() as u64)];
             match entries.len() {
-                1 => tell(74, "history|{} gets the history of {}: one revision", &[me, key]),
-                _ => tell(74, "history|{} gets the history of {}: {} revisions", &words),
+                1 => template(74, "history|{} gets the history of {}: one revision", &[me, key]),
+                _ => template(74, "history|{} gets the history of {}: {} revisions", &words),
             }
         }
-        Err(kv::KvError::KeyNotFound) => tell(80, "no value|{} finds no value for {}", &[me, key]),
+        Err(kv::KvError::KeyNotFound) => {
+            template(80, "no value|{} finds no value for {}", &[me, key])
+        }
         // The rejection has its own story with the reason.
         Ok(_) | Err(kv::KvError::WrongLast(_) | kv::KvError::Exists(_)) => None,
-        Err(why) => warn(80, "error|{} gets an error: {}", &[me, Word::Error(why)]),
+        Err(why) => warning(80, "error|{} gets an error: {}", &[me, Word::Error(why)]),
     }
 }
 
 fn store<'a>(
     op: &'a object::Op,
     result: &'a Result<object::ObjectResult, object::ObjectError>,
-) -> Option<Box<Tale<'a>>> {
+) -> Option<Template<'a>> {
     let (me, name) = (Word::Me, Word::Code(&op.name));
     match result {
         Ok(object::ObjectResult::Stored(_)) => {
-            tell(82, "ack|{} gets the ack. {} is safe", &[me, name])
+            template(82, "ack|{} gets the ack. {} is safe", &[me, name])
         }
         Ok(object::ObjectResult::Downloaded(_)) => {
-            tell(84, "complete|{} has all of {}, and the digest matches", &[me, name])
+            template(84, "complete|{} has all of {}, and the digest matches", &[me, name])
         }
         Err(object::ObjectError::DigestMismatch { .. }) => {
             let text = "wrong digest|{} gets an error: the digest of {} does not match, so a part is missing \
                         or wrong";
-            warn(90, text, &[me, name])
+            warning(90, text, &[me, name])
         }
         // The client checks whether the object exists before it puts one.
         Err(why) if op.act != object::OpKind::Info => {
-            warn(80, "error|{} gets an error: {}", &[me, Word::Error(why)])
+            warning(80, "error|{} gets an error: {}", &[me, Word::Error(why)])
         }
         _ => None,
     }

@@ -71,7 +71,11 @@ fn is_down(replica: &Replica<'_>) -> bool {
 }
 
 /// Returns the state of a stream.
-pub(super) fn standing(names: Names<'_>, stream: &StreamView<'_>, acked: &[Acked]) -> StreamHealth {
+pub(super) fn stream_health(
+    names: Names<'_>,
+    stream: &StreamView<'_>,
+    acked: &[Acked],
+) -> StreamHealth {
     let all = stream.replicas.len();
     let (down, up): (Vec<&Replica<'_>>, Vec<&Replica<'_>>) =
         stream.replicas.iter().partition(|replica| is_down(replica));

@@ -6,31 +6,31 @@ use crate::kernel::{EventKind, ProcId, Time};
 use crate::view::query::causes::causes;
 use crate::world;
 
-use super::Scene;
+use super::Context;
 
 /// A call of an application.
 #[derive(Clone, Copy)]
-pub(super) struct Asked<'a> {
+pub(super) struct AppCall<'a> {
     pub by: ProcId,
     client: &'a Client,
     id: OpId,
     pub op: &'a OpRecord,
 }
 
-impl<'a> Asked<'a> {
+impl<'a> AppCall<'a> {
     /// Returns the call that caused the event.
-    pub(super) fn of(scene: &Scene<'a>) -> Option<Self> {
-        causes(scene.names(), scene.event.id).find_map(|cause| match &cause.kind {
+    pub(super) fn of(cx: &Context<'a>) -> Option<Self> {
+        causes(cx.names(), cx.event.id).find_map(|cause| match &cause.kind {
             EventKind::Note(world::Note::Client(Note::OpStarted { op, .. })) => {
-                Self::by(scene, cause.place, *op)
+                Self::by(cx, cause.place, *op)
             }
             _ => None,
         })
     }
 
     /// Returns a call of an application by its ID.
-    pub(super) fn by(scene: &Scene<'a>, by: ProcId, id: OpId) -> Option<Self> {
-        let client = scene.names().world().client(by)?;
+    pub(super) fn by(cx: &Context<'a>, by: ProcId, id: OpId) -> Option<Self> {
+        let client = cx.names().world().client(by)?;
         Some(Self { by, client, id, op: client.op(id)? })
     }
 
@@ -43,7 +43,7 @@ impl<'a> Asked<'a> {
     /// Returns whether an application only repeats its last write to its bucket, with the same result: it
     /// renews a key, or fails again to create one. The result of the current call is not always known
     /// yet.
-    pub(super) fn is_routine(self, scene: &Scene<'_>, goes_well: Option<bool>) -> bool {
+    pub(super) fn is_routine(self, cx: &Context<'_>, goes_well: Option<bool>) -> bool {
         let Self { id, op, client, by } = self.whole();
         if !writes_by_itself(op) {
             return false;
@@ -56,19 +56,19 @@ impl<'a> Asked<'a> {
             let now = goes_well.or_else(|| went_well(op));
             // Calls from before a crash do not count.
             now.is_none_or(|now| went_well(earlier) == Some(now))
-                && !has_restarted(scene, by, earlier.started)
+                && !has_restarted(cx, by, earlier.started)
         })
     }
 }
 
 /// Returns whether the event was caused by a repeated call.
-pub(super) fn is_routine(scene: &Scene<'_>, goes_well: Option<bool>) -> bool {
-    Asked::of(scene).is_some_and(|asked| asked.is_routine(scene, goes_well))
+pub(super) fn is_routine(cx: &Context<'_>, goes_well: Option<bool>) -> bool {
+    AppCall::of(cx).is_some_and(|app_call| app_call.is_routine(cx, goes_well))
 }
 
 /// Returns whether a process has restarted since a time.
-pub(super) fn has_restarted(scene: &Scene<'_>, process: ProcId, since: Time) -> bool {
-    let found = scene.earlier(&|event| {
+pub(super) fn has_restarted(cx: &Context<'_>, process: ProcId, since: Time) -> bool {
+    let found = cx.earlier(|event| {
         event.at <= since || (event.place == process && matches!(event.kind, EventKind::Started))
     });
     found.is_some_and(|event| event.at > since)

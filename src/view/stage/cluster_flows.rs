@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 
 use crate::view::base::format::count;
-use crate::view::layout::edges::Ways;
+use crate::view::layout::edges::EdgeRouter;
 use crate::view::layout::labels::LabelPlacer;
 use crate::view::model::{FlowLine, Rect};
 use crate::view::query::flow::Flow;
 
-use super::View;
+use super::StageContext;
 use super::flows::{line, plate, together, words};
 
 /// The flows between two clusters: first those from the first to the second.
@@ -17,9 +17,9 @@ pub(super) type Pairs<'a> = BTreeMap<(usize, usize), [Vec<&'a Flow<'a>>; 2]>;
 
 /// Draws the lines. Those in `over` lie above them.
 pub(super) fn draw(
-    view: View<'_>,
-    room: &mut LabelPlacer,
-    (ways, walls): (&Ways<'_>, &[Rect]),
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    (ways, walls): (&EdgeRouter<'_>, &[Rect]),
     pairs: &Pairs<'_>,
     over: &[FlowLine],
 ) -> Vec<FlowLine> {
@@ -43,7 +43,7 @@ pub(super) fn draw(
             // For the case that nothing longer fits.
             words.push(format!("×{}", flows.len()));
         }
-        line.plate = plate(room, walls, over, &line, &words);
+        line.plate = plate(placer, walls, over, &line, &words);
         lines.push(line);
     }
     lines

@@ -93,7 +93,7 @@ impl Slots {
     }
 
     /// Remembers which clusters are drawn as summaries.
-    pub fn drawn(&mut self, layout: &super::Layout) {
+    pub fn record_folds(&mut self, layout: &super::Layout) {
         for (cluster, drawn) in self.clusters.iter_mut().zip(&layout.clusters) {
             cluster.drawn_folded = drawn.folded;
         }
@@ -155,7 +155,7 @@ impl Slots {
 
     /// Removes the places of all other streams and apps: another branch of history may never have had them.
     /// Those that stay keep their place or move up.
-    pub fn keep(&mut self, streams: &[(usize, Arc<str>)], apps: &[(usize, Arc<str>)]) {
+    pub fn retain(&mut self, streams: &[(usize, Arc<str>)], apps: &[(usize, Arc<str>)]) {
         for (n, places) in self.clusters.iter_mut().enumerate() {
             let stays = |all: &[(usize, Arc<str>)], name: &Arc<str>| {
                 all.iter().any(|(cluster, known)| *cluster == n && known == name)

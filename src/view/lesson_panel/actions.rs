@@ -7,34 +7,34 @@ use crate::view::model::lesson::ActionText;
 use crate::world::{Fault, Input};
 
 /// Describes an action to the reader; none for those they need not see.
-pub(super) fn doing(action: &LessonAction) -> Option<ActionText> {
+pub(super) fn describe(action: &LessonAction) -> Option<ActionText> {
     Some(match &action.kind {
         ActionKind::Type(line) => ActionText::Typed(line.clone()),
-        ActionKind::Input(input) | ActionKind::Change(Change::Input(input)) => given(input),
+        ActionKind::Input(input) | ActionKind::Change(Change::Input(input)) => of_input(input),
         // The text says what changes.
         ActionKind::SetKnobs { .. } | ActionKind::Await(_) => return None,
         ActionKind::Change(Change::Leader { fault, stream, .. }) => {
             let at = vec![format!("the server that leads {stream}")];
-            given(&Input::Fault(Fault { at, ..fault.clone() }))
+            of_input(&Input::Fault(Fault { at, ..fault.clone() }))
         }
         ActionKind::Change(Change::Dark { cluster, .. }) => {
             ActionText::Fault(format!("All servers of {cluster} crash."))
         }
         ActionKind::Change(Change::AddApp(app)) => {
-            ActionText::Said(format!("A {} is added.", app.kind))
+            ActionText::Described(format!("A {} is added.", app.kind))
         }
         ActionKind::Change(Change::Link { a, b, .. }) => {
-            ActionText::Said(format!("The link {a} – {b} changes."))
+            ActionText::Described(format!("The link {a} – {b} changes."))
         }
     })
 }
 
 /// Describes an input.
-fn given(input: &Input) -> ActionText {
+fn of_input(input: &Input) -> ActionText {
     let said = sentence(&describe_input(input));
     match input {
         Input::Fault(_) => ActionText::Fault(said),
-        _ => ActionText::Said(said),
+        _ => ActionText::Described(said),
     }
 }
 

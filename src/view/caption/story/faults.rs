@@ -1,0 +1,155 @@
+//! Stories about faults and their ends. The same fault at several places is told once.
+
+use crate::client::{Activity, Call, Client, Note, Outcome};
+use crate::kernel::{EventKind, OneShotFault, ProcId, ProcState};
+use crate::view::query::stream_content::newest;
+use crate::world::{self, NodeInput};
+
+use super::call::has_restarted;
+use super::words::Word;
+use super::{Context, Template, template, warning};
+
+pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
+    let (me, place) = (Word::Me, cx.event.place);
+    match &cx.event.kind {
+        EventKind::Crashed { .. } => match (cx.alike().len(), cx.names().world().client(place)) {
+            (2.., _) if are_all(cx) => {
+                let cluster = Word::Cluster(cx.cluster());
+                warning(95, "all crash|All servers of {} crash", &[cluster])
+            }
+            (2.., _) => warning(95, "crash|{} crash", &[Word::Alike]),
+            (_, Some(client)) => app_crashes(cx, client),
+            (_, None) => server_crashes(cx),
+        },
+        EventKind::Started => match cx.alike().len() {
+            2.. if are_all(cx) => {
+                let cluster = Word::Cluster(cx.cluster());
+                template(70, "back|All servers of {} start again", &[cluster])
+            }
+            2.. => template(58, "back|{} start again", &[Word::Alike]),
+            _ if cx.earlier(|event| event.place == place).is_some() => {
+                template(58, "{} starts|{} starts again", &[me])
+            }
+            _ => template(58, "{} starts|{} starts", &[me]),
+        },
+        EventKind::Removed => template(60, "{} leaves|{} leaves", &[me]),
+        EventKind::Paused => {
+            warning(90, "{} freezes|{} freezes: still connected, but doing nothing", &[me])
+        }
+        EventKind::Resumed => {
+            let text = "{} wakes up|{} runs again, and does not know that any time has passed";
+            template(72, text, &[me])
+        }
+        EventKind::LinkCut { peer } => match links(cx, *peer) {
+            Links::One(words) => warning(90, "link cut|The link between {} and {} is cut", &words),
+            Links::Clusters(words) => {
+                warning(90, "links cut|The links between {} and {} are cut", &words)
+            }
+            Links::Several(count) => warning(90, "links cut|{} links are cut", &[count]),
+        },
+        EventKind::LinkHealed { peer } => match links(cx, *peer) {
+            Links::One(words) => {
+                template(66, "link works|The link between {} and {} works again", &words)
+            }
+            Links::Clusters(words) => {
+                template(66, "links work|The links between {} and {} work again", &words)
+            }
+            Links::Several(count) => template(66, "links work|{} links work again", &[count]),
+        },
+        EventKind::LinkBlocked { peer } => {
+            let text = "link blocked|Nothing gets from {} to {}, and neither side notices";
+            warning(90, text, &[me, Word::Who(*peer)])
+        }
+        EventKind::Endless => {
+            warning(96, "endless loop|Messages go round in an endless loop at {}", &[me])
+        }
+        EventKind::OneShotSet { one_shot: OneShotFault::Lose } => {
+            warning(60, "an ack gets lost|The next ack for {} will get lost", &[me])
+        }
+        EventKind::OneShotSet { .. }
+        | EventKind::LinkChanged { .. }
+        | EventKind::Input(NodeInput::Condition(_)) => template(60, "changed", &[]),
+        _ => None,
+    }
+}
+
+/// Returns whether the same happened to all servers of the cluster in this step.
+fn are_all(cx: &Context<'_>) -> bool {
+    let (world, cluster, alike) = (cx.names().world(), cx.cluster(), cx.alike());
+    let mut servers = world.servers();
+    servers.all(|(id, ..)| world.cluster_of(id) != Some(cluster) || alike.contains(&id))
+}
+
+fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>> {
+    let place = cx.event.place;
+    if let Some(Activity::Crashed { tasks }) = client.activity()
+        && let Some(held) = tasks.first()
+    {
+        let began = cx.earlier(|event| match &event.kind {
+            EventKind::Note(world::Note::Client(Note::WorkStarted { task, .. })) => {
+                event.place == place && task == held
+            }
+            _ => false,
+        });
+        if let EventKind::Note(world::Note::Client(Note::WorkStarted { task, .. })) = &began?.kind {
+            let text = "{} crashes|{} crashes while it works on {}";
+            return warning(93, text, &[Word::Me, Word::Task(task)]);
+        }
+    }
+    // The upload that was interrupted.
+    let uploads = |call: &Call| matches!(call, Call::Upload(_));
+    if let Some((_, op)) = client.ops().rev().find(|(_, op)| uploads(&op.call))
+        && let Call::Upload(upload) = &*op.call
+        && matches!(op.outcome.as_deref(), Some(Outcome::ConnectionLost))
+        && !has_restarted(cx, place, op.started)
+    {
+        let streams = cx.names().world().streams();
+        let stored = streams.iter().filter_map(|view| Some(newest(view.best()?.stream))).flatten();
+        let chunks = stored.filter(|message| *message.subject == *upload.subject).count() as u64;
+        let (_, all) = op.uploaded()?;
+        let all = all - u64::from(upload.then.is_some());
+        let text = match all {
+            1 => "{} crashes|{} crashes. The store has {} of {} chunk",
+            _ => "{} crashes|{} crashes. The store has {} of {} chunks",
+        };
+        return warning(93, text, &[Word::Me, Word::Number(chunks), Word::Number(all)]);
+    }
+    warning(93, "{} crashes|{} crashes", &[Word::Me])
+}
+
+/// Returns the story of a server crash. If the server led a stream, that has no leader for a while at
+/// least.
+fn server_crashes<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
+    let streams = cx.names().world().streams();
+    let led = streams.iter().find(|view| {
+        let mut copies = view.replicas.iter();
+        copies.any(|copy| copy.server == cx.event.place) && view.leader().is_none()
+    });
+    let Some(led) = led else { return warning(93, "{} crashes|{} crashes", &[Word::Me]) };
+    let words = [Word::Me, Word::Plain(led.cluster, led.name)];
+    let up = led.replicas.iter().filter(|copy| copy.state != ProcState::Down).count();
+    match up * 2 > led.replicas.len() {
+        true => warning(93, "{} crashes|{} crashes. {} has no leader now", &words),
+        false => {
+            let text = "{} crashes|{} crashes. {} has no leader now, and no majority to elect one";
+            warning(93, text, &words)
+        }
+    }
+}
+
+/// The links affected by the same event in this step.
+enum Links<'a> {
+    One([Word<'a>; 2]),
+    /// All links between two clusters.
+    Clusters([Word<'a>; 2]),
+    Several(Word<'a>),
+}
+
+fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
+    let (here, there) = (cx.cluster(), cx.names().world().cluster_of(peer).unwrap_or(0));
+    match cx.alike().len() as u64 {
+        1 => Links::One([Word::Me, Word::Who(peer)]),
+        _ if here != there => Links::Clusters([Word::Cluster(here), Word::Cluster(there)]),
+        count => Links::Several(Word::Spelled(count)),
+    }
+}
