@@ -1,7 +1,7 @@
 //! Runs lines of the `nats` command line against a simulated cluster:
 //!
 //! ```sh
-//! cargo run --example console -- "nats pub orders.new hi" "nats stream ls"
+//! cargo run --no-default-features --example console -- "nats pub orders.new hi" "nats stream ls"
 //! ```
 #![allow(clippy::print_stdout, reason = "examples print")]
 

@@ -1,7 +1,7 @@
 //! Crashes the leader of a replicated stream, waits for the election, and then rewinds time:
 //!
 //! ```sh
-//! cargo run --example failover
+//! cargo run --no-default-features --example failover
 //! ```
 #![allow(clippy::print_stdout, reason = "examples print")]
 

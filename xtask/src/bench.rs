@@ -7,7 +7,7 @@ use xshell::{Shell, cmd};
 use crate::clients::{build_rust_client, run_client};
 use crate::requirements::{self, Requirement, WASM_TARGET, require};
 use crate::tools;
-use crate::util::build_binary;
+use crate::util::{build_binary, cargo};
 
 /// The arguments of `cargo xtask bench`.
 #[derive(Args)]
@@ -31,9 +31,7 @@ pub(crate) fn run(sh: &Shell, args: &BenchArgs) -> Result<()> {
     } else if args.real {
         beside_real_server(sh)
     } else {
-        Ok(cmd!(sh, "cargo bench --locked --no-default-features --features=cli --bench engine")
-            .args(&args.cargo_args)
-            .run()?)
+        Ok(cargo(sh, "bench").arg("--bench=engine").args(&args.cargo_args).run()?)
     }
 }
 
@@ -77,8 +75,7 @@ fn beside_real_server(sh: &Shell) -> Result<()> {
     let server = tools::nats_server(sh)?;
     let bridge = build_binary(sh, "bridge", "bench")?;
     let client = build_rust_client(sh, "bench", true)?;
-    let traffic =
-        || cmd!(sh, "cargo bench --locked --no-default-features --features=cli --bench traffic");
+    let traffic = || cargo(sh, "bench").arg("--bench=traffic");
     traffic().arg("--no-run").run()?;
     let [mut real, mut bridged, mut in_process] = [const { Vec::new() }; 3];
     for turn in 1..=TURNS {

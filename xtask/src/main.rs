@@ -14,6 +14,7 @@ mod tools;
 mod util;
 
 use std::path::{self, PathBuf};
+use std::process::ExitCode;
 
 use anyhow::Result;
 use clap::{Parser, Subcommand, value_parser};
@@ -95,8 +96,17 @@ enum LessonTask {
     },
 }
 
-fn main() -> Result<()> {
-    let task = Task::parse();
+fn main() -> ExitCode {
+    match run(Task::parse()) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("\nxtask: {error:#}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn run(task: Task) -> Result<()> {
     let sh = &Shell::new()?;
     sh.change_dir(util::root());
     sh.set_var("PYTHONDONTWRITEBYTECODE", "1");
@@ -106,12 +116,7 @@ fn main() -> Result<()> {
         Task::Size => page::print_sizes(sh),
         Task::Test { quick: true, .. } => steps::quick(sh),
         Task::Test { only, .. } => runner::run(sh, &steps::select(&only)),
-        Task::Swarm { seeds, first } => {
-            Ok(cmd!(sh, "cargo test --locked --quiet --no-default-features --features=cli --test swarm every_world -- --nocapture")
-                .env("SWARM_SEEDS", seeds.to_string())
-                .env("SWARM_FIRST", first.to_string())
-                .run()?)
-        }
+        Task::Swarm { seeds, first } => swarm(sh, seeds, first),
         Task::Fuzz { target, minutes, seed } => fuzz(sh, &target, minutes, seed),
         Task::Versus(args) => conformance::versus(sh, &args),
         Task::Bench(args) => bench::run(sh, &args),
@@ -125,12 +130,22 @@ fn main() -> Result<()> {
     }
 }
 
+fn swarm(sh: &Shell, seeds: u64, first: u64) -> Result<()> {
+    util::cargo(sh, "test")
+        .args(["--quiet", "--test=swarm", "every_world", "--", "--nocapture"])
+        .env("SWARM_SEEDS", seeds.to_string())
+        .env("SWARM_FIRST", first.to_string())
+        .run()?;
+    Ok(())
+}
+
 fn fuzz(sh: &Shell, target: &str, minutes: u64, seed: u64) -> Result<()> {
     let (program, module) = match target {
         "config" => ("--bin=bridge", "options::tests"),
         _ => ("--test=scenarios", "fuzz"),
     };
-    cmd!(sh, "cargo test --locked --quiet --no-default-features --features=cli {program} {module}::{target} -- --exact --nocapture")
+    util::cargo(sh, "test")
+        .args(["--quiet", program, &format!("{module}::{target}"), "--", "--exact", "--nocapture"])
         .env("FUZZ_SEED", seed.to_string())
         .env("FUZZ_MINUTES", minutes.to_string())
         .run()?;

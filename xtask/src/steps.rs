@@ -8,7 +8,7 @@ use xshell::{Shell, cmd};
 
 use crate::requirements::Requirement::{self, Browser, Linters, Node, Python, WasmTarget};
 use crate::requirements::{self, WASM_TARGET};
-use crate::util::{all, files_ending_in};
+use crate::util::{all, cargo, files_ending_in};
 use crate::{clients, conformance, page, samples, tools};
 
 /// The steps of a lane run one after the other, and the lanes in parallel: while one waits for a server or a
@@ -55,16 +55,20 @@ const STEPS: &[Step] = &[
     },
     Step {
         name: "lint-native",
-        about: "Clippy accepts the engine, its programs, tests and benchmarks, and xtask",
+        about: "Clippy accepts all code, compiled for this machine",
         lane: Lane::Engine,
         requires: &[Linters],
         run: |sh| {
-            Ok(cmd!(sh, "cargo clippy --locked --no-default-features --features=cli --workspace --all-targets -- -D warnings").run()?)
+            Ok(cmd!(
+                sh,
+                "cargo clippy --locked --all-features --workspace --all-targets -- -D warnings"
+            )
+            .run()?)
         },
     },
     Step {
         name: "native",
-        about: "all that plain `cargo test` runs",
+        about: "all that plain `cargo test` runs, and the tests of the bridge",
         lane: Lane::Engine,
         requires: &[],
         run: native,
@@ -134,7 +138,7 @@ const STEPS: &[Step] = &[
     },
     Step {
         name: "lint-page",
-        about: "Clippy accepts the page",
+        about: "Clippy accepts the page, compiled for browsers",
         lane: Lane::Servers,
         requires: &[Linters, WasmTarget],
         run: |sh| {
@@ -176,21 +180,24 @@ pub(crate) fn select(names: &[String]) -> Vec<&'static Step> {
 
 /// Runs the tests for daily work, compiled without optimisation.
 pub(crate) fn quick(sh: &Shell) -> Result<()> {
-    cmd!(sh, "cargo test --locked --no-default-features --features=cli --quiet --no-fail-fast --profile dev --lib")
-        .args(["--test=tidy", "--test=determinism", "--test=conformance"])
-        .run()?;
+    cmd!(
+        sh,
+        "cargo test --locked --no-default-features --quiet --no-fail-fast --profile dev --lib"
+    )
+    .args(["--test=tidy", "--test=determinism", "--test=conformance"])
+    .run()?;
     Ok(())
 }
 
-/// Runs the targets of plain `cargo test`, with its features. Only the library's unit tests differ: they are
-/// so short that optimising them would cost more time than it saves.
+/// Runs all that plain `cargo test` runs, and the tests of the bridge, with two builds of the library. The
+/// unit tests have the default features, and are so short that optimising would cost more time than it saves.
+/// The other tests do not use the page, and share their optimised build with the steps that need a program.
 fn native(sh: &Shell) -> Result<()> {
-    let test =
-        || cmd!(sh, "cargo test --locked --no-default-features --features=cli --no-fail-fast");
+    let optimised = || cargo(sh, "test").arg("--no-fail-fast");
     all([
-        test().args(["--profile", "dev", "--lib"]).run(),
-        test().args(["--test", "*", "--bin", "bridge", "--examples"]).run(),
-        test().arg("--doc").run(),
+        cmd!(sh, "cargo test --locked --profile dev --lib").run(),
+        optimised().args(["--test", "*", "--bin", "bridge", "--examples"]).run(),
+        optimised().arg("--doc").run(),
     ])
 }
 

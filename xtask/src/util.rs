@@ -17,6 +17,12 @@ pub(crate) fn executable(folder: &Path, name: &str) -> PathBuf {
     folder.join(format!("{name}{EXE_SUFFIX}"))
 }
 
+/// Returns a cargo command for the engine and its programs, without the page. Tasks share these features so
+/// that they share one build of the library.
+pub(crate) fn cargo<'a>(sh: &'a Shell, subcommand: &str) -> Cmd<'a> {
+    cmd!(sh, "cargo {subcommand} --locked --no-default-features --features=cli")
+}
+
 /// Builds a program of `src/bin` and returns its path. With the profile `test` or `bench` it reuses the
 /// engine that the tests or the benchmarks have compiled.
 pub(crate) fn build_binary(sh: &Shell, name: &str, profile: &str) -> Result<PathBuf> {
