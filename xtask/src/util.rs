@@ -26,11 +26,7 @@ pub(crate) fn cargo<'a>(sh: &'a Shell, subcommand: &str) -> Cmd<'a> {
 /// Builds a program of `src/bin` and returns its path. With the profile `test` or `bench` it reuses the
 /// engine that the tests or the benchmarks have compiled.
 pub(crate) fn build_binary(sh: &Shell, name: &str, profile: &str) -> Result<PathBuf> {
-    cmd!(
-        sh,
-        "cargo build --locked --no-default-features --features=cli --profile {profile} --bin {name}"
-    )
-    .run()?;
+    cargo(sh, "build").args(["--profile", profile, "--bin", name]).run()?;
     let target = root().join(sh.var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()));
     Ok(executable(&target.join(if profile == "bench" { "release" } else { "debug" }), name))
 }
