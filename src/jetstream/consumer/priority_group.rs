@@ -86,7 +86,7 @@ impl PriorityGroup {
         let Some(request) = request.filter(|request| !request.group.is_empty()) else {
             return Eligibility::Eligible;
         };
-        request.id = nuid(cx.rng).to_string();
+        request.id = nuid(cx.rng);
         let (id, group): (Arc<str>, Arc<str>) = ((*request.id).into(), (*request.group).into());
         let until = after(cx.now, config.priority_timeout);
         self.pin = Some(Pin { id: id.clone(), group: group.clone(), since: cx.now, until });
