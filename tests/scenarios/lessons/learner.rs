@@ -25,7 +25,7 @@ impl Learner {
     }
 
     /// Gives a command and waits until the lesson waits again.
-    pub(crate) fn command(&mut self, command: PlayerCommand) {
+    pub(crate) fn dispatch(&mut self, command: PlayerCommand) {
         self.did.push(format!("{command:?}").chars().take(160).collect());
         self.player.dispatch(command);
         self.watch();
