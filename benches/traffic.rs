@@ -71,7 +71,7 @@ impl Bench {
         let mut bench = Self { world, conns: Vec::new() };
         for n in 0..connections {
             let name = format!("c{n}");
-            bench.give(&Input::AddClient(ClientSpec::wire(&name, "bench", None)));
+            bench.apply_input(&Input::AddClient(ClientSpec::wire(&name, "bench", None)));
             let process = bench.world.process(&name).expect("the connection");
             bench.conns.push(Conn { name, process, read: 0 });
             bench.say(n, "CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true}\r\n");
@@ -80,13 +80,13 @@ impl Bench {
         bench
     }
 
-    fn give(&mut self, input: &Input) {
-        self.world.give(input).expect("an input that makes sense");
+    fn apply_input(&mut self, input: &Input) {
+        self.world.try_apply_input(input).expect("an input that makes sense");
     }
 
     fn say(&mut self, conn: usize, text: &str) {
         let client = self.conns[conn].name.clone();
-        self.give(&Input::Bytes { client, bytes: text.into() });
+        self.apply_input(&Input::Bytes { client, bytes: text.into() });
     }
 
     /// Runs everything that happens at once. Returns the messages received, each with the number of its
@@ -107,7 +107,7 @@ impl Bench {
             let (client, operations) = (conn.name.clone(), conn.read as u64);
             read.push(Input::Read { client, operations });
         }
-        read.iter().for_each(|input| self.give(input));
+        read.iter().for_each(|input| self.apply_input(input));
         heard
     }
 

@@ -17,7 +17,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         println!("$ {line}");
         // A line becomes inputs to the world, and virtual time passes until it has finished.
         for input in session.enter(&line, &world) {
-            world.give(&input)?;
+            world.try_apply_input(&input)?;
         }
         session.run(&mut world, Span::secs(60));
         if let Some(entry) = session.entries().last() {

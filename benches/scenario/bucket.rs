@@ -5,7 +5,7 @@ use windtunnel::client::{Call, Outcome};
 use windtunnel::kernel::Span;
 use windtunnel::world::World;
 
-use super::{give, run, world};
+use super::{apply_input, run, world};
 
 /// The number of keys that are put and got.
 pub(crate) const KEYS: u32 = 1_000;
@@ -46,7 +46,7 @@ pub(crate) fn put_get(mut world: World) -> World {
 pub(crate) fn watched(servers: &[&str], replicas: u32) -> World {
     let mut world = bucket(servers, replicas);
     for _ in 0..WATCHES {
-        give(&mut world, kv(Op::new(OpKind::Watch, "config")));
+        apply_input(&mut world, kv(Op::new(OpKind::Watch, "config")));
     }
     world.run_until(world.now() + Span::secs(1));
     world

@@ -31,7 +31,9 @@ pub(crate) fn regions() -> World {
     };
     for _ in 0..COPIED / MESSAGES {
         let call = Call::Publish { message: message.clone(), count: MESSAGES };
-        world.give(&Input::Call { client: "us-app".to_owned(), call }).expect("a client to call");
+        world
+            .try_apply_input(&Input::Call { client: "us-app".to_owned(), call })
+            .expect("a client to call");
         world.run_until(world.now() + Span::secs(3));
     }
     assert_eq!(stored(&world, 0, "ORDERS"), u64::from(COPIED));
@@ -55,7 +57,9 @@ pub(crate) fn catch_up(mut world: World) -> World {
 fn api(world: &mut World, client: &str, name: &str, body: &str) {
     let (subject, body) = (format!("$JS.API.STREAM.CREATE.{name}"), body.to_owned());
     let call = Call::Api { subject, body };
-    world.give(&Input::Call { client: client.to_owned(), call }).expect("a client to call");
+    world
+        .try_apply_input(&Input::Call { client: client.to_owned(), call })
+        .expect("a client to call");
     assert!(world.run_idle(Span::secs(10)), "the call does not end");
 }
 

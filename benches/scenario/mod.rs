@@ -31,7 +31,7 @@ pub(crate) fn world(servers: &[&str], replicas: usize) -> World {
 
 /// Publishes without waiting for acknowledgements, until everything is stored.
 pub(crate) fn plain(mut world: World) -> World {
-    give(&mut world, Call::Publish { message: draft(), count: MESSAGES });
+    apply_input(&mut world, Call::Publish { message: draft(), count: MESSAGES });
     world.run_until(world.now() + Span::millis(200));
     assert_eq!(stored(&world), u64::from(MESSAGES));
     world
@@ -56,12 +56,14 @@ pub(crate) fn history() -> History {
 }
 
 fn run(world: &mut World, call: Call) {
-    give(world, call);
+    apply_input(world, call);
     assert!(world.run_idle(Span::secs(600)), "the call does not end");
 }
 
-fn give(world: &mut World, call: Call) {
-    world.give(&Input::Call { client: "app".to_owned(), call }).expect("a client to call");
+fn apply_input(world: &mut World, call: Call) {
+    world
+        .try_apply_input(&Input::Call { client: "app".to_owned(), call })
+        .expect("a client to call");
 }
 
 fn draft() -> Draft {

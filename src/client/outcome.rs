@@ -64,9 +64,9 @@ impl Outcome {
     /// Returns the JetStream API's error, if the operation ended with one.
     pub fn error(&self) -> Option<ApiError> {
         match self {
-            Self::Refused(answer) => ApiError::in_answer(&answer.payload),
+            Self::Refused(answer) => ApiError::in_response(&answer.payload),
             Self::Replies(answers) | Self::Acked { acks: answers, .. } => {
-                answers.iter().find_map(|answer| ApiError::in_answer(&answer.payload))
+                answers.iter().find_map(|answer| ApiError::in_response(&answer.payload))
             }
             Self::Kv(Err(
                 KvError::WrongLast(error) | KvError::Exists(error) | KvError::Api(error),

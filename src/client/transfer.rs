@@ -93,7 +93,7 @@ impl Transfer {
 
     /// Handles a reply for a backup or a restore.
     pub(super) fn answered(&mut self, op: &mut OpenOp<'_>, message: Message) -> Next {
-        if ApiError::in_answer(&message.payload).is_some() {
+        if ApiError::in_response(&message.payload).is_some() {
             return Next::End(Outcome::Refused(message));
         }
         if matches!(op.call, Call::Backup { .. }) {

@@ -90,7 +90,7 @@ impl Run {
             "connect" => self.connect(step),
             "close" => {
                 let conn = self.talk.conns.remove(self.name(step)).ok_or("no such connection")?;
-                self.talk.give(CRASH.at(conn.client))?;
+                self.talk.apply_input(CRASH.at(conn.client))?;
                 self.talk.pass(Span::millis(50));
                 Ok(Found::default())
             }
@@ -151,7 +151,7 @@ impl Run {
     fn connect(&mut self, step: &Value) -> Outcome {
         let name = self.name(step).to_owned();
         if let Some(old) = self.talk.conns.remove(&name) {
-            self.talk.give(CRASH.at(old.client))?;
+            self.talk.apply_input(CRASH.at(old.client))?;
         }
         let first = self.clusters.first().map(|cluster| cluster.name.clone());
         let cluster = text(step, "cluster").map(str::to_owned).or(first).ok_or("no cluster")?;
@@ -163,7 +163,7 @@ impl Run {
         self.talk.counter += 1;
         let client = format!("conn-{}", self.talk.counter);
         let spec = ClientSpec::wire(&client, &cluster, Some(&server));
-        self.talk.give(Input::AddClient(spec))?;
+        self.talk.apply_input(Input::AddClient(spec))?;
         let raw = step.get("raw").is_some_and(|raw| raw == true);
         self.talk.conns.insert(name.clone(), Conn { client, raw, ..Conn::default() });
         if !self.talk.wait(Span::secs(5), |talk| talk.conns[&name].info.is_object()) {
@@ -370,13 +370,13 @@ impl Run {
         let id = self.talk.world.process(&process).ok_or("no such server")?;
         if kind == "corrupt_message" {
             let stream = text(step, "stream").map(str::to_owned);
-            self.talk.give(CORRUPT_MESSAGE.of(process, stream))?;
+            self.talk.apply_input(CORRUPT_MESSAGE.of(process, stream))?;
             return Ok(Found::default());
         }
         match kind {
-            "stop_server" => self.talk.give(STOP.at(process))?,
-            "kill_server" => self.talk.give(CRASH.at(process))?,
-            "start_server" => self.talk.give(Input::Restart { process })?,
+            "stop_server" => self.talk.apply_input(STOP.at(process))?,
+            "kill_server" => self.talk.apply_input(CRASH.at(process))?,
+            "start_server" => self.talk.apply_input(Input::Restart { process })?,
             other => return Err(format!("the fault {other} is not simulated yet")),
         }
         let starts = kind == "start_server";
@@ -395,7 +395,7 @@ impl Run {
     fn link_fault(&mut self, step: &Value, cut: bool) -> Outcome {
         let end = |name: &str| Ok::<_, String>(text(step, name).ok_or("no end")?.to_owned());
         let (a, b) = (end("from")?, end("to")?);
-        self.talk.give(if cut { CUT.between(a, b) } else { Input::Heal { a, b } })?;
+        self.talk.apply_input(if cut { CUT.between(a, b) } else { Input::Heal { a, b } })?;
         let up = |talk: &mut Talk| {
             talk.world.servers().any(|(_, _, s)| s.router().leafs().next().is_some())
         };

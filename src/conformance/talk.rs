@@ -41,8 +41,8 @@ impl Talk {
         Self { world, conns: BTreeMap::new(), subs: BTreeMap::new(), counter: 0 }
     }
 
-    pub(super) fn give(&mut self, input: Input) -> Result<(), String> {
-        self.world.give(&input).map(|_| ()).map_err(|error| error.to_string())
+    pub(super) fn apply_input(&mut self, input: Input) -> Result<(), String> {
+        self.world.try_apply_input(&input).map(|_| ()).map_err(|error| error.to_string())
     }
 
     pub(super) fn is_closed(&self, client: &str) -> bool {
@@ -113,7 +113,7 @@ impl Talk {
 
     pub(super) fn send(&mut self, conn: &str, bytes: Vec<u8>) -> Result<(), String> {
         let client = self.conns.get(conn).ok_or("no such connection")?.client.clone();
-        self.give(Input::Bytes { client, bytes })
+        self.apply_input(Input::Bytes { client, bytes })
     }
 
     /// Waits until the server has processed everything that was sent.

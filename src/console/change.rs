@@ -4,8 +4,8 @@
 use crate::client::Behaviour;
 use crate::kernel::{LinkSpec, ProcState, Ratio, Span};
 use crate::nats::time::parse_duration;
-use crate::world::bucket::Kind;
-use crate::world::faults::{Amount, CRASH, LOSE_DISK, Target, partition};
+use crate::world::bucket::BucketKind;
+use crate::world::faults::{CRASH, LOSE_DISK, Target, ValueKind, partition};
 use crate::world::{ClientSpec, Fault, FaultKind, Input, World};
 
 use super::format::percent;
@@ -105,7 +105,7 @@ impl Change {
 
     fn fault(kind: &'static FaultKind, line: &Invocation) -> Result<Self, String> {
         let words = (0..3).map_while(|n| line.arg(n)).map(str::to_owned).collect::<Vec<_>>();
-        let is_on = kind.amount.switch().is_some_and(|switch| line.on(switch.name));
+        let is_on = kind.value_kind.switch().is_some_and(|switch| line.on(switch.name));
         let mut fault = match kind.target {
             Target::Sides => {
                 let sides = words.iter().map(|side| side.split(',').map(str::to_owned).collect());
@@ -115,17 +115,17 @@ impl Change {
             _ => kind.fault(words.into_iter().take(1).collect(), 0),
         };
         let second = line.arg(1);
-        match kind.amount {
-            Amount::None => {}
-            Amount::Switch(_) => fault.value = i64::from(is_on),
-            Amount::Duration(_) | Amount::Offset(..) => {
+        match kind.value_kind {
+            ValueKind::None => {}
+            ValueKind::Switch(_) => fault.value = i64::from(is_on),
+            ValueKind::Duration(_) | ValueKind::Offset(..) => {
                 let time = i64::try_from(second.map_or(0, nanos)).unwrap_or(i64::MAX);
                 fault.value = if is_on { -time } else { time };
             }
-            Amount::Stream => fault.stream = second.map(str::to_owned),
+            ValueKind::Stream => fault.stream = second.map(str::to_owned),
         }
         if matches!(kind.target, Target::Process | Target::Server) {
-            match (fault.place(), second) {
+            match (fault.target_name(), second) {
                 ("leader", Some(path)) => return Ok(Self::leader(fault, path, line.domain())),
                 ("leader", None) => {
                     return Err("leader of which stream? Type leader STREAM".to_owned());
@@ -225,7 +225,8 @@ impl NewApp {
         let stream = self.stream.as_deref();
         let is_it = |name: &str| {
             stream.is_some_and(|wanted| {
-                name == wanted || Kind::of_name(name).is_some_and(|kind| kind.name() == wanted)
+                name == wanted
+                    || BucketKind::of_name(name).is_some_and(|kind| kind.name() == wanted)
             })
         };
         let found = world.streams().into_iter().find(|view| is_it(view.name));

@@ -3,7 +3,7 @@
 
 use crate::kernel::{Span, Time};
 use crate::nats::subject::overlaps;
-use crate::world::bucket::Kind;
+use crate::world::bucket::BucketKind;
 
 /// The state of a world.
 #[derive(Debug, Clone, Default)]
@@ -48,7 +48,7 @@ impl Facts {
                 let has = |stream: &&StreamFacts| {
                     stream.subjects.iter().any(|subject| overlaps(subject, filter))
                 };
-                let is_plain = |stream: &&StreamFacts| Kind::of_name(&stream.name).is_none();
+                let is_plain = |stream: &&StreamFacts| BucketKind::of_name(&stream.name).is_none();
                 self.streams.iter().filter(is_plain).find(has).map(|stream| &*stream.name)
             }
             _ => None,

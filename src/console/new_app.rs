@@ -5,7 +5,7 @@ use crate::client::behaviour::Source;
 use crate::client::{Behaviour, Deliver};
 use crate::nats::api::{Retention, StreamConfig};
 use crate::nats::subject::tokens;
-use crate::world::bucket::Kind;
+use crate::world::bucket::BucketKind;
 use crate::world::{ClientSpec, Role, StreamView, World};
 
 /// Returns a new application of this kind (one of [`Behaviour::KINDS`]) in a cluster. It works with the stream
@@ -21,7 +21,7 @@ pub fn new_app(
     let named = |name: &str| streams.iter().find(|stream| **stream.name == *name);
     let stream = selected.and_then(named);
     let config = |stream: Option<&StreamView<'_>>| stream.and_then(StreamView::config).cloned();
-    let is_plain = |view: &&StreamView<'_>| Kind::of_name(view.name).is_none();
+    let is_plain = |view: &&StreamView<'_>| BucketKind::of_name(view.name).is_none();
     let plain = || streams.iter().find(is_plain);
     // Buckets and object stores are no queues.
     let chosen = stream.filter(is_plain);

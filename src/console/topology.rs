@@ -3,7 +3,7 @@
 
 use crate::kernel::{Link, LinkSpec, ProcId, ProcState, Ratio};
 use crate::nats::time::go_duration;
-use crate::world::{Input, Shape, Topology, World};
+use crate::world::{Input, LeafLayout, Topology, World};
 
 use super::change::Change;
 use super::echo::echo;
@@ -41,8 +41,8 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
             let text = serde_json::to_string_pretty(world.topology()).unwrap_or_default();
             return shown(text.lines().map(Line::plain).collect());
         }
-        (Verb::Topology, Some("hub")) => return Some(begin(Shape::Hub, line.arg(1))),
-        (Verb::Topology, Some("chain")) => return Some(begin(Shape::Chain, line.arg(1))),
+        (Verb::Topology, Some("hub")) => return Some(begin(LeafLayout::Hub, line.arg(1))),
+        (Verb::Topology, Some("chain")) => return Some(begin(LeafLayout::Chain, line.arg(1))),
         (Verb::Topology, _) => return shown(topology(world)),
         (Verb::FaultLs, _) => return shown(faults(world)),
         (Verb::Link, Some("ls")) => return shown(links(world, line.arg(1))),
@@ -59,14 +59,14 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
 }
 
 /// Starts a new world with this many servers in each cluster.
-fn begin(shape: Shape, servers: Option<&str>) -> CommandResult {
+fn begin(shape: LeafLayout, servers: Option<&str>) -> CommandResult {
     let sizes = servers.unwrap_or_default().split(',').map(|size| size.trim().parse::<usize>());
     let Ok(sizes) = sizes.collect::<Result<Vec<_>, _>>() else {
         return CommandResult::wrong(
             "give the number of servers in each cluster, such as 'topology hub 3,1,1'",
         );
     };
-    let topology = match Topology::shaped(shape, &sizes) {
+    let topology = match Topology::with_layout(shape, &sizes) {
         Ok(topology) => topology,
         Err(why) => return CommandResult::wrong(why),
     };

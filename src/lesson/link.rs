@@ -17,13 +17,13 @@ use crate::world::{Input, Topology, TopologyError, World, scenes};
 /// The version of links; this engine also reads the earlier ones, whose digests were computed in another way.
 pub const VERSION: u32 = 3;
 /// The maximum number of characters of a link.
-const LONGEST: usize = 65_536;
+const MAX_CHARS: usize = 65_536;
 /// The maximum number of bytes of a link's decompressed body.
-const UNFOLDED: usize = 1 << 20;
+const MAX_JSON_BYTES: usize = 1 << 20;
 /// The compression level, up to 10.
-const LEVEL: u8 = 9;
+const COMPRESSION_LEVEL: u8 = 9;
 /// The maximum number of steps to replay when a link is opened: about a second in a browser.
-const FURTHEST: u64 = 200_000;
+const MAX_STEPS: u64 = 200_000;
 
 /// The content of a link.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -34,7 +34,7 @@ pub struct Link {
     pub scene: SceneRef,
     /// The inputs, in order.
     #[serde(rename = "i", default, skip_serializing_if = "Vec::is_empty")]
-    inputs: Vec<Given>,
+    inputs: Vec<InputDelta>,
     /// The position that is shown.
     #[serde(rename = "p")]
     pub position: u64,
@@ -43,12 +43,12 @@ pub struct Link {
     digest: String,
     /// The place in the lesson in which it was made, if any.
     #[serde(rename = "l", skip_serializing_if = "Option::is_none")]
-    pub lesson: Option<LessonPlace>,
+    pub lesson: Option<LessonPosition>,
 }
 
 /// A place in a lesson.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-pub struct LessonPlace {
+pub struct LessonPosition {
     /// The lesson's file.
     pub file: String,
     /// The number of marks of its log that the reader has passed (see [`super::Playthrough::log`]).
@@ -58,7 +58,7 @@ pub struct LessonPlace {
     pub left: Option<u64>,
 }
 
-impl Serialize for LessonPlace {
+impl Serialize for LessonPosition {
     /// Serializes it as an array, which is shorter; the derived `Deserialize` reads that too.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self.left {
@@ -86,7 +86,7 @@ impl Default for SceneRef {
 
 /// An input with its position and time in nanoseconds, both relative to the input before.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-struct Given(u64, u64, Input);
+struct InputDelta(u64, u64, Input);
 
 /// The reason why a link cannot be opened.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -101,7 +101,7 @@ pub enum LinkError {
         found: String,
     },
     /// It is too long.
-    #[error("this link is too long: it has {0} characters, and the limit is {LONGEST}")]
+    #[error("this link is too long: it has {0} characters, and the limit is {MAX_CHARS}")]
     TooLong(usize),
     /// It is truncated or altered.
     #[error("this link is damaged; copy the whole link, from beginning to end")]
@@ -113,7 +113,7 @@ pub enum LinkError {
     #[error("this link describes an impossible cluster: {0}")]
     Topology(#[from] TopologyError),
     /// It has too many steps.
-    #[error("this link goes {0} steps into its session, and the limit is {FURTHEST}")]
+    #[error("this link goes {0} steps into its session, and the limit is {MAX_STEPS}")]
     TooFar(u64),
 }
 
@@ -127,13 +127,13 @@ impl Link {
     /// Creates the same for a position whose world is not compared.
     pub fn up_to(scene: SceneRef, inputs: &[LoggedInput<Input>], position: u64) -> Self {
         let (mut before, mut then) = (0, 0);
-        let given = |logged: &LoggedInput<Input>| {
+        let delta = |logged: &LoggedInput<Input>| {
             let (steps, span) = (logged.position - before, logged.at.0.saturating_sub(then));
             (before, then) = (logged.position, logged.at.0);
-            Given(steps, span, logged.input.clone())
+            InputDelta(steps, span, logged.input.clone())
         };
         let behind = inputs.iter().take_while(|logged| logged.position < position);
-        let inputs = behind.map(given).collect();
+        let inputs = behind.map(delta).collect();
         Self { scene, inputs, position, digest: String::new(), lesson: None }
     }
 
@@ -145,7 +145,7 @@ impl Link {
 
     /// Returns the same link with a place in a lesson.
     #[must_use]
-    pub fn in_lesson(mut self, place: Option<LessonPlace>) -> Self {
+    pub fn in_lesson(mut self, place: Option<LessonPosition>) -> Self {
         self.lesson = place;
         self
     }
@@ -153,7 +153,10 @@ impl Link {
     /// Returns the text of the link, to be put after `#s=`.
     pub fn encode(&self) -> String {
         let json = serde_json::to_string(self).unwrap_or_default();
-        format!("{VERSION}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(json.as_bytes(), LEVEL)))
+        format!(
+            "{VERSION}.{}",
+            URL_SAFE_NO_PAD.encode(compress_to_vec(json.as_bytes(), COMPRESSION_LEVEL))
+        )
     }
 
     /// Parses the text of a link.
@@ -161,10 +164,10 @@ impl Link {
     /// # Errors
     /// Why it cannot be opened.
     pub fn decode(text: &str) -> Result<Self, LinkError> {
-        let link = Self::decode_own(text)?;
-        let last = link.inputs.iter().fold(0, |last: u64, given| last.saturating_add(given.0));
+        let link = Self::decode_saved(text)?;
+        let last = link.inputs.iter().fold(0, |last: u64, delta| last.saturating_add(delta.0));
         match link.position.max(last) {
-            furthest if furthest > FURTHEST => Err(LinkError::TooFar(furthest)),
+            furthest if furthest > MAX_STEPS => Err(LinkError::TooFar(furthest)),
             _ => Ok(link),
         }
     }
@@ -173,8 +176,8 @@ impl Link {
     ///
     /// # Errors
     /// Why it cannot be opened.
-    pub fn decode_own(text: &str) -> Result<Self, LinkError> {
-        if text.len() > LONGEST {
+    pub fn decode_saved(text: &str) -> Result<Self, LinkError> {
+        if text.len() > MAX_CHARS {
             return Err(LinkError::TooLong(text.len()));
         }
         let (version, body) = text.split_once('.').ok_or(LinkError::Damaged)?;
@@ -183,8 +186,8 @@ impl Link {
             return Err(LinkError::OtherVersion { found });
         }
         let packed = URL_SAFE_NO_PAD.decode(body).map_err(|_| LinkError::Damaged)?;
-        let json =
-            decompress_to_vec_with_limit(&packed, UNFOLDED).map_err(|_| LinkError::Damaged)?;
+        let json = decompress_to_vec_with_limit(&packed, MAX_JSON_BYTES)
+            .map_err(|_| LinkError::Damaged)?;
         let mut link: Self = serde_json::from_slice(&json).map_err(|_| LinkError::Damaged)?;
         if version != VERSION.to_string() {
             link.digest.clear();
@@ -209,7 +212,7 @@ impl Link {
     /// Returns the inputs, in order.
     pub fn inputs(&self) -> Vec<LoggedInput<Input>> {
         let (mut position, mut at) = (0u64, Time::ZERO);
-        let logged = |Given(steps, span, input): &Given| {
+        let logged = |InputDelta(steps, span, input): &InputDelta| {
             position = position.saturating_add(*steps);
             at = Time(at.0.saturating_add(*span));
             LoggedInput { position, at, input: input.clone() }
@@ -293,7 +296,7 @@ mod tests {
     fn a_link_can_lead_into_a_lesson() {
         let link = link_of(&session());
         for left in [None, Some(1_234)] {
-            let place = LessonPlace { file: "2-work-queue.md".to_owned(), marks: 7, left };
+            let place = LessonPosition { file: "2-work-queue.md".to_owned(), marks: 7, left };
             let text = link.clone().in_lesson(Some(place.clone())).encode();
             assert_eq!(Link::decode(&text).unwrap().lesson, Some(place));
         }
@@ -319,13 +322,13 @@ mod tests {
         let cut = &text[..text.len() / 2];
         assert_eq!(Link::decode(cut).unwrap_err(), LinkError::Damaged);
         assert_eq!(Link::decode("nonsense").unwrap_err(), LinkError::Damaged);
-        let long = "1.".to_owned() + &"A".repeat(LONGEST);
-        assert_eq!(Link::decode(&long).unwrap_err(), LinkError::TooLong(LONGEST + 2));
+        let long = "1.".to_owned() + &"A".repeat(MAX_CHARS);
+        assert_eq!(Link::decode(&long).unwrap_err(), LinkError::TooLong(MAX_CHARS + 2));
         let mut link = link_of(&session());
         link.scene = SceneRef::Named("nowhere".to_owned());
         assert!(matches!(link.world(), Err(LinkError::UnknownScene(_))));
-        link.position = FURTHEST + 1;
-        assert_eq!(Link::decode(&link.encode()).unwrap_err(), LinkError::TooFar(FURTHEST + 1));
+        link.position = MAX_STEPS + 1;
+        assert_eq!(Link::decode(&link.encode()).unwrap_err(), LinkError::TooFar(MAX_STEPS + 1));
         link.scene = SceneRef::Own(Box::new(Topology::single("a b", &["n1"])));
         assert!(matches!(link.world(), Err(LinkError::Topology(_))));
     }

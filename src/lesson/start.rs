@@ -33,7 +33,7 @@ impl Lesson {
                         topology.setup.push(Setup { client: client.clone(), call: call.clone() });
                     }
                     // An input that is rejected here is rejected again later, where the error is reported.
-                    let _ = world.give(&input);
+                    let _ = world.try_apply_input(&input);
                 }
                 inputs = session.poll(&world);
                 if inputs.is_empty() && !session.is_running(&world) {

@@ -70,7 +70,7 @@ fn answer(method: &str, arguments: &[&str]) -> Option<String> {
     let delay = delay.and_then(|argument| literal(named(argument).1)).filter(Json::is_number);
     Some(match delay {
         Some(seconds) => {
-            format!("answer nak --delay {}s", seconds.to_string())
+            format!("answer nak --delay {seconds}s")
         }
         None => format!("answer {word}"),
     })

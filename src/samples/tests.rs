@@ -8,8 +8,8 @@ use super::*;
 use crate::client::Draft;
 use crate::kernel::Span;
 use crate::nats::api::{
-    AckPolicy, ConsumerConfig, DeliverPolicy, External, Moment, Placement, Retention, StreamConfig,
-    StreamSource, SubjectTransform,
+    AckPolicy, ClientTime, ConsumerConfig, DeliverPolicy, External, Placement, Retention,
+    StreamConfig, StreamSource, SubjectTransform,
 };
 
 fn stream(now: &StreamConfig, was: Option<&StreamConfig>) -> Code {
@@ -221,7 +221,7 @@ fn a_consumer_may_begin_later() {
     assert!(rust.contains("ByStartSequence {") && rust.contains("start_sequence: 5"), "{rust}");
 
     let deliver_policy = DeliverPolicy::ByStartTime;
-    let opt_start_time = Some(Moment::from(crate::kernel::Time::ZERO));
+    let opt_start_time = Some(ClientTime::from(crate::kernel::Time::ZERO));
     let code =
         consumer("TASKS", &ConsumerConfig { deliver_policy, opt_start_time, ..workers() }, None);
     assert!(python(&code).contains("opt_start_time=\"20"), "{}", python(&code));

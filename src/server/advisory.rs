@@ -6,7 +6,8 @@ use bytes::Bytes;
 use crate::jetstream::api::Endpoint;
 use crate::kernel::ConnId;
 use crate::nats::api::{
-    ApiAudit, AuditedClient, ConsumerAdvisory, Publisher, Stamp, StreamAdvisory, TransferAdvisory,
+    AdvisorySource, ApiAudit, AuditedClient, ConsumerAdvisory, ServerTime, StreamAdvisory,
+    TransferAdvisory,
 };
 use crate::nats::{Message, nuid};
 
@@ -54,7 +55,7 @@ impl Cluster {
         effects: &mut Effects,
     ) {
         let (now, account, domain) = (cx.now(), Account::Global.name(), self.domain());
-        let by = Publisher { stream, consumer, account, domain };
+        let by = AdvisorySource { stream, consumer, account, domain };
         self.publish_advisory(cx, &advisory.subject(stream, consumer), effects, |id| {
             advisory.to_json(id, now, by)
         });
@@ -69,7 +70,7 @@ impl Cluster {
         advisory: &TransferAdvisory,
         effects: &mut Effects,
     ) {
-        let now: Stamp = cx.now().into();
+        let now: ServerTime = cx.now().into();
         self.publish_advisory(cx, &advisory.subject(stream), effects, |id| {
             advisory.to_json(id, now, stream, self.advisory_client(asker), self.domain())
         });

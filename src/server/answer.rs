@@ -5,10 +5,13 @@ use serde::Serialize;
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
 use crate::kernel::{ConnId, ProcId, Time};
-use crate::nats::api::response::{Info, List, Names, Nothing, Purged, Restorable};
+use crate::nats::api::response::{
+    EmptyResponse, RestoreResponse, StreamInfoResponse, StreamListResponse, StreamNamesResponse,
+    StreamPurgeResponse,
+};
 use crate::nats::api::{
-    ApiError, ConsumerConfig, ConsumerList, ConsumerNames, ConsumerPaused, ConsumerReset, Moment,
-    Response,
+    ApiError, ClientTime, ConsumerConfig, ConsumerListResponse, ConsumerNamesResponse,
+    ConsumerPauseResponse, ConsumerResetResponse, Response,
 };
 use crate::nats::{Headers, Subject};
 
@@ -74,38 +77,39 @@ pub(super) fn refusal(endpoint: Endpoint<'_>, error: ApiError) -> Answer {
     }
     let err_code = Some(error.err_code);
     let json = match endpoint {
-        Endpoint::StreamNames => write::<Names>(endpoint, error),
+        Endpoint::StreamNames => write::<StreamNamesResponse>(endpoint, error),
         Endpoint::StreamList => {
-            let list = List { streams: Some(Vec::new()), ..List::default() };
+            let list =
+                StreamListResponse { streams: Some(Vec::new()), ..StreamListResponse::default() };
             Response { error: Some(error), ..Response::new(endpoint.kind(), list) }.to_json()
         }
-        Endpoint::StreamInfo(_) => write::<Info>(endpoint, error),
-        Endpoint::StreamPurge(_) => write::<Purged>(endpoint, error),
-        Endpoint::StreamRestore(_) => write::<Restorable>(endpoint, error),
+        Endpoint::StreamInfo(_) => write::<StreamInfoResponse>(endpoint, error),
+        Endpoint::StreamPurge(_) => write::<StreamPurgeResponse>(endpoint, error),
+        Endpoint::StreamRestore(_) => write::<RestoreResponse>(endpoint, error),
         Endpoint::Consumer { call: ConsumerCall::Names, .. } => {
-            write::<ConsumerNames>(endpoint, error)
+            write::<ConsumerNamesResponse>(endpoint, error)
         }
         Endpoint::Consumer { call: ConsumerCall::List, .. } => {
-            write::<ConsumerList>(endpoint, error)
+            write::<ConsumerListResponse>(endpoint, error)
         }
         Endpoint::Consumer { call: ConsumerCall::Pause(_), .. } => {
-            write::<ConsumerPaused>(endpoint, error)
+            write::<ConsumerPauseResponse>(endpoint, error)
         }
         Endpoint::Consumer { call: ConsumerCall::Reset(_), .. } => {
-            write::<ConsumerReset>(endpoint, error)
+            write::<ConsumerResetResponse>(endpoint, error)
         }
-        _ => write::<Nothing>(endpoint, error),
+        _ => write::<EmptyResponse>(endpoint, error),
     };
     Answer::new(endpoint, json, err_code)
 }
 
 /// Returns the part of the answer that says until when a consumer is paused.
-pub(crate) fn paused(config: &ConsumerConfig, now: Time) -> ConsumerPaused {
-    let Some(until) = &config.pause_until else { return ConsumerPaused::default() };
+pub(crate) fn paused(config: &ConsumerConfig, now: Time) -> ConsumerPauseResponse {
+    let Some(until) = &config.pause_until else { return ConsumerPauseResponse::default() };
     let remaining = until.at().since(now).as_nanos();
-    ConsumerPaused {
+    ConsumerPauseResponse {
         paused: remaining > 0,
-        pause_until: Moment::utc(until),
+        pause_until: ClientTime::utc(until),
         pause_remaining: i64::try_from(remaining).unwrap_or(i64::MAX),
     }
 }

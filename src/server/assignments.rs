@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
 use crate::kernel::ProcId;
-use crate::nats::api::response::Success;
+use crate::nats::api::response::SuccessResponse;
 use crate::nats::api::{ApiError, StreamAdvisory};
 
 use super::answer::{answer, paused, refusal};
@@ -87,7 +87,7 @@ impl Server {
                     self.respond(
                         cx,
                         requester,
-                        answer(Endpoint::StreamDelete(stream), Success::DONE),
+                        answer(Endpoint::StreamDelete(stream), SuccessResponse::DONE),
                     );
                 }
             }
@@ -155,7 +155,7 @@ impl Server {
                     let endpoint =
                         Endpoint::Consumer { stream, call: ConsumerCall::Delete(consumer) };
                     let answer = match changed {
-                        true => answer(endpoint, Success::DONE),
+                        true => answer(endpoint, SuccessResponse::DONE),
                         false => refusal(endpoint, ApiError::CONSUMER_NOT_FOUND),
                     };
                     self.respond(cx, requester, answer);

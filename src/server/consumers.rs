@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use crate::jetstream::consumer::{Consumer, ConsumerContext, Output};
 use crate::nats::Message;
-use crate::nats::api::ConsumerReset;
+use crate::nats::api::ConsumerResetResponse;
 use crate::nats::api::response::Response;
 
 use super::hosted::{ConsumerId, Effect, LocalConsumer, RemovalReason};
@@ -112,7 +112,7 @@ impl Server {
                 Output::WasReset { sseq: reset_seq, reply, info } => {
                     let Some(reply) = reply else { continue };
                     let info = Some(hosted.complete(cx.now(), &self.cluster, *info));
-                    let reset = ConsumerReset { info, reset_seq };
+                    let reset = ConsumerResetResponse { info, reset_seq };
                     let answer = Response::new("consumer_reset", reset).to_json();
                     self.publish(cx, &Message::new(reply, answer));
                 }

@@ -10,7 +10,7 @@ use bytes::Bytes;
 
 use crate::jetstream::api::{Endpoint, check_api_level};
 use crate::kernel::{ConnId, ProcId, Span, Time};
-use crate::nats::api::response::{Created, Response};
+use crate::nats::api::response::{Response, StreamCreateResponse};
 use crate::nats::api::{
     ApiAudit, ApiError, ApiStats, SnapshotRequest, StreamInfo, TransferAdvisory,
 };
@@ -246,7 +246,7 @@ impl Front {
         // Nobody asked to create a stream that was restored.
         let restored = self.restores.contains_key(&requester.reply);
         let config = Arc::clone(&info.config);
-        let created = Created { info: Some(info), did_create: !restored };
+        let created = StreamCreateResponse { info: Some(info), did_create: !restored };
         let answer = answer(Endpoint::StreamCreate(&config.name), created);
         match restored {
             true => self.respond_raw(server, requester, answer.json),
@@ -387,7 +387,8 @@ impl Front {
         match receiving.restoration(server, requester.clone()) {
             Ok(command) => server.effects.push(Effect::ProposeMeta(command)),
             Err(error) => {
-                let text = Response::<Created>::error("stream_create", error).to_json();
+                let text =
+                    Response::<StreamCreateResponse>::error("stream_create", error).to_json();
                 self.respond_raw(server, &requester, text);
             }
         }

@@ -61,7 +61,7 @@ impl World {
         let end = world.now() + SETUPS_LIMIT;
         for setup in &topology.setup {
             let input = Input::Call { client: setup.client.clone(), call: setup.call.clone() };
-            if world.give(&input).is_ok() {
+            if world.try_apply_input(&input).is_ok() {
                 world.run_idle(SETUP_LIMIT.min(end.since(world.now())));
             }
         }
@@ -70,19 +70,19 @@ impl World {
         let publishes =
             |spec: &&ClientSpec| matches!(spec.behaviour, Some(Behaviour::Publisher(_)));
         for client in topology.clients.iter().filter(|spec| !publishes(spec)) {
-            world.set_going(client);
+            world.start_behaviour(client);
         }
         if topology.clients.iter().any(|spec| spec.behaviour.is_some()) {
             world.run_until(world.now() + Span::millis(500));
         }
         for client in topology.clients.iter().filter(publishes) {
-            world.set_going(client);
+            world.start_behaviour(client);
         }
         Ok(world)
     }
 
     /// Starts the behaviour of a client, if it has one.
-    pub(super) fn set_going(&mut self, spec: &ClientSpec) {
+    pub(super) fn start_behaviour(&mut self, spec: &ClientSpec) {
         if let (Some(behaviour), Some(process)) = (&spec.behaviour, self.process(&spec.name)) {
             self.sim.input(process, NodeInput::Behave(behaviour.clone()));
         }

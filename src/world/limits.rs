@@ -5,7 +5,7 @@ use crate::kernel::{LinkSpec, Span};
 use crate::nats::time::go_duration;
 
 /// The longest time that a packet or a write can take.
-pub(super) const SLOWEST: Span = Span::secs(3_600);
+pub(super) const MAX_DELAY: Span = Span::secs(3_600);
 
 /// Checks a number; the error says what is wrong, and what would be right.
 pub(super) fn at_most(what: &str, found: Span, most: Span) -> Result<(), String> {
@@ -18,6 +18,6 @@ pub(super) fn at_most(what: &str, found: Span, most: Span) -> Result<(), String>
 
 /// Checks the properties of a link.
 pub(super) fn link(spec: &LinkSpec) -> Result<(), String> {
-    at_most("the latency of a link", spec.latency, SLOWEST)?;
-    at_most("the jitter of a link", spec.jitter, SLOWEST)
+    at_most("the latency of a link", spec.latency, MAX_DELAY)?;
+    at_most("the jitter of a link", spec.jitter, MAX_DELAY)
 }

@@ -9,10 +9,10 @@ mod build;
 pub mod check;
 mod consumer_view;
 mod input;
+mod leaf_layout;
 mod limits;
 mod node;
 pub mod scenes;
-mod shape;
 mod sourcing_view;
 mod topology;
 mod view;
@@ -26,8 +26,8 @@ use crate::server::Server;
 
 pub use consumer_view::{ConsumerReplica, ConsumerView};
 pub use input::{FAULTS, Fault, FaultKind, Input, InputError, faults};
+pub use leaf_layout::LeafLayout;
 pub use node::{Node, NodeInput, NodeTimer, Note};
-pub use shape::Shape;
 pub use sourcing_view::SourcingView;
 pub use topology::{
     ClientSpec, Cluster, ClusterLink, LinkKind, Role, Setup, Topology, TopologyError,
@@ -199,7 +199,7 @@ impl World {
     ///
     /// # Errors
     /// The reason why the input is invalid; then nothing has happened.
-    pub fn give(&mut self, input: &Input) -> Result<EventId, InputError> {
+    pub fn try_apply_input(&mut self, input: &Input) -> Result<EventId, InputError> {
         input::apply(self, input)
     }
 }
@@ -225,7 +225,7 @@ impl Machine for World {
     fn apply_input(&mut self, input: &Input) {
         let before = self.position();
         // Inputs are checked before they get into a history; an invalid one does nothing.
-        let _ = self.give(input);
+        let _ = self.try_apply_input(input);
         if self.position() == before {
             // Healing a link that works, for instance. History would execute the input again and again.
             self.sim.nothing();

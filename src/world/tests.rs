@@ -36,7 +36,7 @@ fn outcome(world: &World, client: &str, op: u64) -> Option<Arc<Outcome>> {
 #[test]
 fn one_order_is_stored_three_times_and_acknowledged() {
     let mut world = one_order();
-    world.give(&publish("{\"id\":101}")).unwrap();
+    world.try_apply_input(&publish("{\"id\":101}")).unwrap();
     assert!(world.run_idle(Span::secs(5)));
     let Some(outcome) = outcome(&world, "checkout", 1) else { panic!("no outcome") };
     let Outcome::Acked { acks, retries: 0 } = &*outcome else { panic!("{outcome:?}") };
@@ -52,20 +52,20 @@ fn one_order_is_stored_three_times_and_acknowledged() {
 #[test]
 fn a_killed_leader_is_replaced_and_comes_back() {
     let mut world = one_order();
-    world.give(&publish("1")).unwrap();
+    world.try_apply_input(&publish("1")).unwrap();
     assert!(world.run_idle(Span::secs(5)));
     let leader = world.stream(0, "ORDERS").unwrap().leader().unwrap();
     let name = world.name(leader).to_owned();
-    world.give(&CRASH.at(name.clone())).unwrap();
+    world.try_apply_input(&CRASH.at(name.clone())).unwrap();
     world.run_until(world.now() + Span::secs(20));
     let successor = world.stream(0, "ORDERS").unwrap().leader().unwrap();
     assert_ne!(successor, leader);
-    world.give(&publish("2")).unwrap();
+    world.try_apply_input(&publish("2")).unwrap();
     assert!(world.run_idle(Span::secs(6)));
     let Some(outcome) = outcome(&world, "checkout", 2) else { panic!("no outcome") };
     let Outcome::Acked { acks, .. } = &*outcome else { panic!("{outcome:?}") };
     assert_eq!(acks[0].text(), r#"{"stream":"ORDERS","seq":2}"#);
-    world.give(&Input::Restart { process: name }).unwrap();
+    world.try_apply_input(&Input::Restart { process: name }).unwrap();
     world.run_until(world.now() + Span::secs(15));
     let view = world.stream(0, "ORDERS").unwrap();
     assert!(view.replicas.iter().all(|replica| replica.stream.store().len() == 2));
@@ -76,7 +76,7 @@ fn the_same_seed_and_inputs_give_the_same_world() {
     let run = || {
         let mut world = one_order();
         for n in 0..5 {
-            world.give(&publish(&n.to_string())).unwrap();
+            world.try_apply_input(&publish(&n.to_string())).unwrap();
             world.run_idle(Span::secs(5));
         }
         world.digest()
@@ -94,7 +94,7 @@ fn what_makes_no_sense_is_refused_and_changes_nothing() {
         STOP.at("audit"),
         Input::Call { client: "us-east/n1".to_owned(), call: Call::Cancel { op: OpId(1) } },
     ] {
-        assert!(world.give(&input).is_err(), "{input:?}");
+        assert!(world.try_apply_input(&input).is_err(), "{input:?}");
     }
     assert_eq!((world.digest(), world.position()), (digest, position));
 }
@@ -121,13 +121,13 @@ fn going_back_and_forth_is_the_same_as_going_straight() {
 fn a_frozen_server_works_off_what_waited() {
     let mut world = one_order();
     let process = || "us-east/n2".to_owned();
-    world.give(&PAUSE.at(process())).unwrap();
+    world.try_apply_input(&PAUSE.at(process())).unwrap();
     for n in 0..3 {
-        world.give(&publish(&n.to_string())).unwrap();
+        world.try_apply_input(&publish(&n.to_string())).unwrap();
     }
     world.run_until(world.now() + Span::secs(1));
     assert_eq!(world.open_ops(), 3);
-    world.give(&Input::Resume { process: process() }).unwrap();
+    world.try_apply_input(&Input::Resume { process: process() }).unwrap();
     assert!(world.run_idle(Span::secs(1)));
     for n in 1..=3 {
         let outcome = outcome(&world, "checkout", n);
@@ -142,10 +142,10 @@ fn who_was_asked_to_stop_while_frozen_runs_when_all_is_healed() {
     for faults in [[&pause, &stop], [&stop, &pause]] {
         let mut world = one_order();
         for fault in faults {
-            world.give(fault).unwrap();
+            world.try_apply_input(fault).unwrap();
         }
         world.run_until(world.now() + Span::secs(5));
-        world.give(&Input::HealAll).unwrap();
+        world.try_apply_input(&Input::HealAll).unwrap();
         world.run_until(world.now() + Span::secs(20));
         assert_eq!(check::has_recovered(&world), Ok(()), "{faults:?}");
     }

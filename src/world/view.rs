@@ -47,7 +47,7 @@ impl<'a> StreamView<'a> {
     }
 
     /// Returns whether every running replica has applied all that its leader has committed.
-    pub fn is_level(&self) -> bool {
+    pub fn is_caught_up(&self) -> bool {
         let commit = self.leading().and_then(|leader| leader.raft).map_or(0, |raft| raft.commit());
         let mut running = self.replicas.iter().filter(|replica| replica.state == ProcState::Up);
         running.all(|replica| replica.raft.is_none_or(|raft| raft.applied() >= commit))

@@ -251,7 +251,7 @@ proptest! {
         cluster.client("shop").set("rate", "300ms");
         for (action, wait) in &actions {
             // An action may be impossible by now; then nothing happens.
-            let _ = cluster.world.give(&action.input());
+            let _ = cluster.world.try_apply_input(&action.input());
             cluster.pass(Span::millis(*wait));
         }
         cluster.heal();

@@ -134,9 +134,9 @@ fn a_connection_that_ended_can_be_made_again() {
 fn a_name_is_used_once() {
     let mut cluster = with_settings(ServerSettings::default());
     let spec = |name: &str| Input::AddClient(ClientSpec::wire(name, "main", None));
-    let error = cluster.world.give(&spec("wire-0")).unwrap_err();
+    let error = cluster.world.try_apply_input(&spec("wire-0")).unwrap_err();
     assert_eq!(error.to_string(), "client name \"wire-0\" is used twice");
-    assert!(cluster.world.give(&spec("d e")).is_err());
+    assert!(cluster.world.try_apply_input(&spec("d e")).is_err());
 }
 
 #[test]
@@ -145,20 +145,20 @@ fn a_client_that_is_removed_is_gone_for_good_and_its_name_is_free() {
     let first = cluster.world.process("wire-0").unwrap();
     cluster.wire(WIRE).exchange(&format!("{HELLO}SUB a 1\r\n"));
     let remove = Input::RemoveClient { client: "wire-0".to_owned() };
-    cluster.give(&remove);
+    cluster.apply_input(&remove);
     cluster.pass(Span::millis(10));
     let servers = cluster.world.servers().map(|(_, _, server)| server.router().clients().len());
     assert_eq!(servers.sum::<usize>(), 0, "the server has noticed");
     assert!(cluster.world.topology().clients.is_empty() && cluster.world.is_removed(first));
     assert_eq!((cluster.world.process("wire-0"), cluster.world.name(first)), (None, "wire-0"));
-    let error = cluster.world.give(&remove).unwrap_err().to_string();
+    let error = cluster.world.try_apply_input(&remove).unwrap_err().to_string();
     assert!(error.starts_with("there is no client called \"wire-0\""), "{error}");
     let server = Input::RemoveClient { client: "main/n1".to_owned() };
-    assert!(cluster.world.give(&server).is_err());
+    assert!(cluster.world.try_apply_input(&server).is_err());
     // Even healing everything does not bring it back.
     cluster.heal();
     assert_eq!(cluster.world.sim().state(first), Some(ProcState::Down));
-    cluster.give(&Input::AddClient(ClientSpec::wire("wire-0", "main", None)));
+    cluster.apply_input(&Input::AddClient(ClientSpec::wire("wire-0", "main", None)));
     cluster.pass(Span::millis(10));
     assert_ne!(cluster.world.process("wire-0"), Some(first));
     assert_eq!(cluster.wire(WIRE).exchange(&format!("{HELLO}PING\r\n")), "PONG\r\n");

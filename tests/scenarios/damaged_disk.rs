@@ -60,7 +60,7 @@ fn a_damaged_message_counts_but_cannot_be_read() {
     let mut cluster = Cluster::of(1).stream("S", "");
     cluster.client("app").publish(10);
     cluster.client("app").create_consumer("S", "c");
-    cluster.give(&CORRUPT_MESSAGE.at("c/n1"));
+    cluster.apply_input(&CORRUPT_MESSAGE.at("c/n1"));
     assert_eq!(cluster.faults(), ["a stored message of S is damaged on c/n1"]);
     assert_eq!(cluster.unreadable(10), [5]);
     assert_eq!(cluster.state("S"), (10, 1, 10));
@@ -87,7 +87,7 @@ fn after_a_crash_a_stream_without_replicas_ends_before_the_damaged_message() {
     cluster.client("app").create_consumer("S", "c");
     cluster.client("app").create_consumer("S", "late");
     assert_eq!(cluster.work("c", 7), (7, 7, 3));
-    cluster.give(&CORRUPT_MESSAGE.at("c/n1"));
+    cluster.apply_input(&CORRUPT_MESSAGE.at("c/n1"));
     cluster.crash_and_restart("n1");
     assert_eq!(cluster.state("S"), (4, 1, 4));
     assert_eq!(cluster.drops(), 1);
@@ -109,7 +109,7 @@ fn a_crash_loses_nothing_if_nothing_was_stored_since_the_index_was_written() {
     let mut cluster = Cluster::of(1).stream("S", "");
     cluster.client("app").publish(10);
     cluster.pass(Span::secs(125));
-    cluster.give(&CORRUPT_MESSAGE.at("c/n1"));
+    cluster.apply_input(&CORRUPT_MESSAGE.at("c/n1"));
     cluster.crash_and_restart("n1");
     assert_eq!((cluster.state("S"), cluster.unreadable(10)), ((10, 1, 10), vec![5]));
     cluster.client("app").publish(1);
@@ -124,7 +124,7 @@ fn a_replica_gets_the_dropped_messages_again() {
     let mut cluster = Cluster::seeded(3, 3).stream("S", R3);
     cluster.client("app").publish(10);
     let (leader, follower) = (cluster.leader("S"), cluster.followers("S").remove(0));
-    cluster.give(&CORRUPT_MESSAGE.of(format!("c/{follower}"), Some("S".to_owned())));
+    cluster.apply_input(&CORRUPT_MESSAGE.of(format!("c/{follower}"), Some("S".to_owned())));
     assert_eq!(cluster.unreadable(10), [0; 0], "the leader has all");
     cluster.lead(&follower);
     assert_eq!(cluster.unreadable(10), [5], "no replica replaces what the leader cannot read");
@@ -141,7 +141,7 @@ fn a_log_that_is_cut_short_is_completed_and_nothing_is_stored_twice() {
     let mut cluster = Cluster::seeded(3, 3).stream("S", R3);
     cluster.client("app").publish(10);
     let follower = cluster.followers("S").remove(0);
-    cluster.give(&CORRUPT_LOG.at(format!("c/{follower}")));
+    cluster.apply_input(&CORRUPT_LOG.at(format!("c/{follower}")));
     assert_eq!(cluster.faults(), [format!("the log of S is damaged on c/{follower}")]);
     cluster.crash_and_restart(&follower);
     assert_eq!(cluster.notes(|note| matches!(note, Note::EntriesDropped { .. })), 1);
@@ -159,7 +159,7 @@ fn a_majority_with_damaged_logs_keeps_its_messages() {
     cluster.client("app").publish(10);
     cluster.pass(Span::secs(2));
     for server in ["c/n1", "c/n2"] {
-        cluster.give(&CORRUPT_LOG.at(server));
+        cluster.apply_input(&CORRUPT_LOG.at(server));
     }
     cluster.server("c").crash();
     assert!(cluster.world.servers().all(|(_, state, _)| state == ProcState::Down));
@@ -169,7 +169,7 @@ fn a_majority_with_damaged_logs_keeps_its_messages() {
         cluster.world.run_until(end);
     };
     for process in ["c/n1", "c/n2"] {
-        cluster.give(&Input::Restart { process: process.to_owned() });
+        cluster.apply_input(&Input::Restart { process: process.to_owned() });
     }
     pass(&mut cluster);
     cluster.client("app").publish(2);

@@ -14,7 +14,7 @@ use windtunnel::world::faults::{
 #[test]
 fn a_lost_acknowledgement_leaves_the_publisher_in_doubt() {
     let mut cluster = Cluster::of(1).stream("S", "");
-    cluster.give(&LOSE_ACK.at("app"));
+    cluster.apply_input(&LOSE_ACK.at("app"));
     assert_eq!(cluster.faults(), ["the next ack of app will get lost"]);
     let outcome = cluster.client("app").publish_with(&[("Nats-Msg-Id", "1")]);
     assert!(matches!(outcome, Outcome::TimedOut { .. }), "{outcome:?}");
@@ -32,11 +32,11 @@ fn a_lost_acknowledgement_leaves_the_publisher_in_doubt() {
 fn what_a_client_sends_twice_is_stored_twice_unless_it_has_an_id() {
     let mut cluster = Cluster::of(1).stream("S", "");
     let duplicate = DUPLICATE.at("app");
-    cluster.give(&duplicate);
+    cluster.apply_input(&duplicate);
     cluster.client("app").publish(1);
     cluster.pass(Span::secs(1));
     assert_eq!(cluster.last_seqs("S"), [2]);
-    cluster.give(&duplicate);
+    cluster.apply_input(&duplicate);
     cluster.client("app").publish_with(&[("Nats-Msg-Id", "1")]);
     cluster.pass(Span::secs(1));
     assert_eq!(cluster.last_seqs("S"), [3]);
@@ -50,7 +50,7 @@ fn what_a_client_sends_twice_is_stored_twice_unless_it_has_an_id() {
 fn a_leader_that_dies_before_it_replies_has_copied_the_message() {
     let mut cluster = Cluster::of(3).stream("S", R3);
     let leader = cluster.leader("S");
-    cluster.give(&CRASH_AFTER_APPEND.at(format!("c/{leader}")));
+    cluster.apply_input(&CRASH_AFTER_APPEND.at(format!("c/{leader}")));
     cluster.pass(Span::secs(10));
     assert_eq!(cluster.leader("S"), leader, "heartbeats do not kill it");
     let outcome = cluster.client("app").publish_with(&[]);
@@ -69,7 +69,7 @@ fn a_chosen_server_wins_the_next_election() {
         let leader = cluster.leader("S");
         let chosen = cluster.followers("S").remove(seed as usize % 2);
         let stream = Some("S".to_owned());
-        cluster.give(&WIN.of(format!("c/{chosen}"), stream));
+        cluster.apply_input(&WIN.of(format!("c/{chosen}"), stream));
         cluster.pass(Span::secs(30));
         assert_eq!(cluster.leader("S"), leader, "it causes no election");
         assert_eq!(cluster.faults(), [format!("c/{chosen} will win the next election of S")]);
@@ -86,7 +86,7 @@ fn a_vote_is_split_and_the_next_one_is_not() {
         let mut cluster = Cluster::seeded(3, seed).stream("S", R3);
         let leader = cluster.leader("S");
         let stream = Some("S".to_owned());
-        cluster.give(&SPLIT_VOTE.of("c", stream));
+        cluster.apply_input(&SPLIT_VOTE.of("c", stream));
         let group = cluster.world.stream(0, "S").unwrap().group.unwrap().to_string();
         let of = |note: &server::Note| match note {
             server::Note::Campaigned { group: about, .. } => **about == *group,
@@ -110,7 +110,7 @@ fn a_partition_separates_sides_and_spares_who_is_on_none() {
         let others = cluster.followers("S");
         let side = |names: &[String]| names.iter().map(|name| format!("c/{name}")).collect();
         let sides = vec![side(std::slice::from_ref(&leader)), side(&others)];
-        cluster.give(&Input::Fault(partition(&sides, silent)));
+        cluster.apply_input(&Input::Fault(partition(&sides, silent)));
         assert_eq!(cluster.faults().len(), 2, "{:?}", cluster.faults());
         cluster.pass(Span::secs(25));
         assert!(others.contains(&cluster.leader("S")), "the majority has a leader of its own");
@@ -153,7 +153,7 @@ fn a_cluster_stands_for_its_servers_and_healing_everything_mends_everything() {
         CUT.between(name("c/n1"), name("c/n2")),
         BLOCK.between(name("app"), name("c/n2")),
     ] {
-        cluster.give(&input);
+        cluster.apply_input(&input);
     }
     cluster.server("n3").crash();
     let faults = cluster.faults();
@@ -173,11 +173,11 @@ fn a_cluster_stands_for_its_servers_and_healing_everything_mends_everything() {
     cluster.pass(Span::secs(30));
     cluster.client("app").publish(1);
     // Each entry of the list has the input that heals it.
-    cluster.give(&SLOW_DISK.lasting(process, Span::millis(1)));
-    cluster.give(&BLOCK.between(name("c/n1"), name("c/n2")));
+    cluster.apply_input(&SLOW_DISK.lasting(process, Span::millis(1)));
+    cluster.apply_input(&BLOCK.between(name("c/n1"), name("c/n2")));
     for fault in cluster.world.faults() {
         let input = fault.heal().unwrap();
-        cluster.give(&input);
+        cluster.apply_input(&input);
     }
     assert!(cluster.faults().is_empty());
     // A server that is shutting down restarts as well.

@@ -20,7 +20,7 @@ fn played() -> World {
     };
     publish(&mut cluster, "checkout");
     publish(&mut cluster, "web");
-    cluster.give(&CUT.between("eu-west", "us-east"));
+    cluster.apply_input(&CUT.between("eu-west", "us-east"));
     publish(&mut cluster, "checkout");
     cluster.heal();
     cluster.pass(Span::secs(40));
@@ -108,14 +108,14 @@ fn a_mirror_needs_the_leaf_connection_of_its_leader() {
         world.stream(1, "ORDERS_MIRROR").unwrap().best().unwrap().stream.store().last_seq()
     };
     let mut cluster = Cluster::start(scenes::two_regions());
-    cluster.give(&CUT.between("eu-west", "us-east"));
+    cluster.apply_input(&CUT.between("eu-west", "us-east"));
     cluster.pass(Span::secs(5));
     cluster.client("checkout").publish_to("orders.new", 1, &[]);
     let leader = cluster.world.stream(1, "ORDERS_MIRROR").unwrap().leader().unwrap();
     let leader = cluster.world.name(leader).to_owned();
     let other = if leader == "eu-west/n1" { "eu-west/n2" } else { "eu-west/n1" };
     for (server, copied) in [(other, 0), (&leader, 1)] {
-        cluster.give(&Input::Heal { a: server.to_owned(), b: "us-east".to_owned() });
+        cluster.apply_input(&Input::Heal { a: server.to_owned(), b: "us-east".to_owned() });
         cluster.pass(Span::secs(60));
         assert_eq!(last_of_mirror(&cluster.world), copied, "with a connection of {server}");
     }

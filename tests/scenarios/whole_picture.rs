@@ -157,7 +157,7 @@ fn what_is_put_in_another_region_is_stored_in_us_east_and_mirrored_back() {
     clusters.pass(Span::secs(5));
     let mut session = windtunnel::console::Session::new("cli");
     for input in session.enter("cli-eu-west> nats kv put config db.host mine", &clusters.world) {
-        clusters.give(&input);
+        clusters.apply_input(&input);
     }
     session.run(&mut clusters.world, Span::secs(10));
     clusters.pass(Span::secs(10));

@@ -164,7 +164,8 @@ impl Writers {
         let begin = self.storm.cluster.world.now().nanos();
         let asked = Asked { writer, id, begin, end: 0, key, kind, value, outcome: None };
         self.asked.push(asked);
-        self.storm.give(Input::Call { client: writer.to_owned(), call: Call::Kv(Box::new(op)) });
+        self.storm
+            .apply_input(Input::Call { client: writer.to_owned(), call: Call::Kv(Box::new(op)) });
     }
 
     /// Lets time pass, and records the answers.
@@ -212,7 +213,7 @@ impl Writers {
             (8, _) if process != other => return self.storm.change_link(process, other, LOSSY),
             _ => Input::HealAll,
         };
-        self.storm.give(input);
+        self.storm.apply_input(input);
     }
 
     /// Returns all operations on a key, after all is healed: the answers, and the final result.
@@ -276,7 +277,7 @@ impl Writers {
             let span = self.storm.span(&[1, 20, 200, 1_000]);
             self.pass(span)?;
         }
-        self.storm.give(Input::HealAll);
+        self.storm.apply_input(Input::HealAll);
         self.storm.mend_links();
         self.pass(Span::secs(30))?;
         for key in KEYS {

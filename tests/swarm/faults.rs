@@ -90,7 +90,7 @@ impl Storm {
             13 => Input::HealAll,
             _ => return self.publish(),
         };
-        self.give(input);
+        self.apply_input(input);
     }
 
     /// Publishes or injects a fault of any kind.
@@ -126,7 +126,7 @@ impl Storm {
             (33, _) => return self.damage_disk(),
             _ => return self.publish(),
         };
-        self.give(input);
+        self.apply_input(input);
     }
 
     /// Crashes all servers of a cluster.
@@ -134,7 +134,7 @@ impl Storm {
         let server = self.server();
         let prefix = server.split_once('/').map_or("", |(cluster, _)| cluster).to_owned() + "/";
         for process in self.servers.clone().into_iter().filter(|name| name.starts_with(&prefix)) {
-            self.give(CRASH.at(process));
+            self.apply_input(CRASH.at(process));
         }
     }
 
@@ -179,7 +179,7 @@ impl Storm {
         let able: Vec<String> = all.filter(may).cloned().collect();
         if !able.is_empty() {
             let process = self.one_of(&able);
-            self.give(POWER_CUT.at(process));
+            self.apply_input(POWER_CUT.at(process));
         }
     }
 
@@ -201,8 +201,8 @@ impl Storm {
         }
         let kind = self.one_of(&[&CORRUPT_MESSAGE, &CORRUPT_LOG]);
         let stream = self.one_of(&fresh);
-        self.give(kind.of(process.clone(), Some(stream)));
-        self.give(CRASH.at(process));
+        self.apply_input(kind.of(process.clone(), Some(stream)));
+        self.apply_input(CRASH.at(process));
     }
 
     /// Returns the time that a slow disk takes for a write: mostly short, sometimes longer than others wait.
@@ -224,7 +224,7 @@ impl Storm {
             // No clock can show a time before the beginning.
             _ => -off.0.min(self.cluster.world.now().0).cast_signed(),
         };
-        self.give(CLOCK.set(process, ahead));
+        self.apply_input(CLOCK.set(process, ahead));
     }
 
     /// Separates two sides, sometimes three: either their connections break, or packets are dropped silently.
@@ -239,7 +239,7 @@ impl Storm {
                 side.push(name.clone());
             }
         }
-        self.give(Input::Fault(partition(&parted, silent)));
+        self.apply_input(Input::Fault(partition(&parted, silent)));
     }
 
     fn client(&mut self) -> String {
@@ -267,7 +267,7 @@ impl Storm {
         let names: Vec<String> =
             cluster.servers.iter().map(|server| format!("{}/{server}", cluster.name)).collect();
         let process = self.one_of(&names);
-        self.give(WIN.of(process, stream.clone()));
+        self.apply_input(WIN.of(process, stream.clone()));
         self.crash_leader(stream);
     }
 
@@ -275,7 +275,7 @@ impl Storm {
     fn split_vote(&mut self) {
         let (cluster, stream) = self.group();
         let cluster = self.plan.topology.clusters[cluster].name.clone();
-        self.give(SPLIT_VOTE.of(cluster, stream.clone()));
+        self.apply_input(SPLIT_VOTE.of(cluster, stream.clone()));
         self.crash_leader(stream);
     }
 
@@ -287,7 +287,7 @@ impl Storm {
         if let Some(process) = leader
             && self.rng.below(4) > 0
         {
-            self.give(CRASH.at(process));
+            self.apply_input(CRASH.at(process));
         }
     }
 }

@@ -152,7 +152,7 @@ fn a_task_that_is_deleted_before_its_ack_is_found() {
         let workers = storm.plan.topology.clients.iter().filter(|spec| spec.behaviour.is_some());
         let workers: Vec<String> = workers.map(|spec| spec.name.clone()).collect();
         for process in workers {
-            storm.give(CRASH.at(process));
+            storm.apply_input(CRASH.at(process));
         }
         storm.publish_on("c1-a".to_owned(), "c1.t".to_owned(), 1);
         storm.pass(Span::secs(1)).unwrap();
@@ -168,7 +168,7 @@ fn a_task_that_nobody_does_is_found() {
         for n in 1..=3 {
             let process = format!("c1-w{n}");
             if storm.cluster.world.process(&process).is_some() {
-                storm.give(CRASH.at(process));
+                storm.apply_input(CRASH.at(process));
             }
         }
         storm.publish_on("c1-a".to_owned(), "c1.t".to_owned(), 1);
@@ -195,13 +195,13 @@ fn a_message_that_no_link_carries_and_no_client_sent_is_found() {
         ask(storm, "UPDATE.PLAIN-c1", config);
         storm.publish_on("c1-a".to_owned(), "c1.p.a".to_owned(), 1);
     });
-    assert!(matches!(found, Some(Violation::FromAfar { .. })), "{found:?}");
+    assert!(matches!(found, Some(Violation::DeniedSubjectCrossed { .. })), "{found:?}");
 }
 
 #[test]
 fn a_copy_that_stays_behind_is_found() {
     let found = violation_after(|storm| {
-        storm.give(PAUSE.at("c1/n2"));
+        storm.apply_input(PAUSE.at("c1/n2"));
         storm.load();
     });
     assert!(matches!(found, Some(Violation::NotConverged { .. })), "{found:?}");

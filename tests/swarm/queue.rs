@@ -101,7 +101,7 @@ impl Workers {
     /// Injects a fault, or heals the last one: only one server is down or cut off at any time.
     fn break_or_heal(&mut self) {
         if std::mem::take(&mut self.is_broken) {
-            return self.storm.give(Input::HealAll);
+            return self.storm.apply_input(Input::HealAll);
         }
         self.is_broken = true;
         let leader = self.storm.cluster.consumer_leader("S", "c");
@@ -115,13 +115,13 @@ impl Workers {
             1 => PAUSE.at(process),
             2 => {
                 for other in SERVERS.into_iter().filter(|other| *other != name) {
-                    self.storm.give(CUT.between(process.clone(), format!("c/{other}")));
+                    self.storm.apply_input(CUT.between(process.clone(), format!("c/{other}")));
                 }
                 return;
             }
             _ => CRASH.at(process),
         };
-        self.storm.give(input);
+        self.storm.apply_input(input);
     }
 
     /// Gives the stream another number of replicas.
@@ -148,7 +148,7 @@ impl Workers {
             self.storm.pass(Span::millis(span))?;
         }
         // Everything is healed: the queue is consumed, and no server has any of it left.
-        self.storm.give(Input::HealAll);
+        self.storm.apply_input(Input::HealAll);
         self.storm.pass(Span::secs(30))?;
         for _ in 0..60 {
             self.work(false);

@@ -8,8 +8,8 @@ use windtunnel::client::{Call, Draft};
 use windtunnel::kernel::{LinkSpec, Rng, Span};
 use windtunnel::world::Input;
 use windtunnel::world::check::{
-    Acknowledged, AtHome, Tasks, Violation, all_is_handed_on, has_converged, has_recovered,
-    mirrors_agree, mirrors_are_complete, nothing_goes_before_its_mirror_has_it, sources_agree,
+    Acknowledged, DeniedSubjects, Tasks, Violation, all_is_mirrored, has_converged, has_recovered,
+    mirrored_before_removal, mirrors_agree, mirrors_are_complete, sources_agree,
     sources_are_complete, sourcings_have_caught_up,
 };
 use windtunnel::world::faults::{CRASH, LOSE_DISK, POWER_CUT};
@@ -31,7 +31,7 @@ pub(crate) struct Storm {
     pub(crate) servers: Vec<String>,
     /// The properties of changed links before the change.
     links: BTreeMap<(String, String), LinkSpec>,
-    home: AtHome,
+    home: DeniedSubjects,
     pub(crate) acknowledged: Acknowledged,
     pub(crate) tasks: Tasks,
     published: u32,
@@ -53,7 +53,7 @@ impl Storm {
             servers: servers.collect(),
             plan,
             links: BTreeMap::new(),
-            home: AtHome::default(),
+            home: DeniedSubjects::default(),
             acknowledged: Acknowledged::default(),
             tasks: Tasks::default(),
             published: 0,
@@ -86,17 +86,17 @@ impl Storm {
         Ok(())
     }
 
-    pub(crate) fn give(&mut self, input: Input) {
+    pub(crate) fn apply_input(&mut self, input: Input) {
         let now = self.cluster.world.now().0 as f64 / 1e9;
         let forgets = match &input {
             Input::Fault(fault) if *fault.kind == POWER_CUT => self
                 .cluster
                 .world
-                .process(fault.place())
+                .process(fault.target_name())
                 .map_or(0, |id| power::would_forget(&self.cluster.world, id)),
             _ => 0,
         };
-        let refused = self.cluster.world.give(&input).err();
+        let refused = self.cluster.world.try_apply_input(&input).err();
         if refused.is_none() {
             self.faults.given(&input);
             if forgets > 0 {
@@ -113,7 +113,7 @@ impl Storm {
 
     /// Sends a request to the JetStream API, which may fail.
     pub(crate) fn ask(&mut self, client: &str, what: &str, body: &str) {
-        self.give(Input::Call { client: client.to_owned(), call: api(what, body) });
+        self.apply_input(Input::Call { client: client.to_owned(), call: api(what, body) });
     }
 
     pub(crate) fn publish(&mut self) {
@@ -134,7 +134,10 @@ impl Storm {
         self.published += 1;
         let text = format!("{}-{{{{Count}}}}", self.published);
         let message = Draft { subject, text, ..Draft::default() };
-        self.give(Input::Call { client, call: Call::JsPublish { message, count, retries: 2 } });
+        self.apply_input(Input::Call {
+            client,
+            call: Call::JsPublish { message, count, retries: 2 },
+        });
     }
 
     pub(crate) fn put(&mut self) {
@@ -143,7 +146,7 @@ impl Storm {
         let (client, bucket) = self.one_of(&buckets);
         let key = self.one_of(&["colour", "size", "mode"]);
         let op = Op::key(OpKind::Put, &bucket, key).value(&format!("value-{}", self.published));
-        self.give(Input::Call { client, call: Call::Kv(Box::new(op)) });
+        self.apply_input(Input::Call { client, call: Call::Kv(Box::new(op)) });
     }
 
     /// In every cluster, crashes a server that has no stream alone, erases its disk, and restarts it empty
@@ -162,11 +165,11 @@ impl Storm {
                 continue;
             }
             lost.push(at);
-            self.give(CRASH.set(process.clone(), LOSE_DISK));
+            self.apply_input(CRASH.set(process.clone(), LOSE_DISK));
             self.publish();
             let span = self.span(&[10, 1_000, 15_000]);
             self.pass(span)?;
-            self.give(Input::Restart { process });
+            self.apply_input(Input::Restart { process });
             self.load();
             self.rest()?;
         }
@@ -181,14 +184,14 @@ impl Storm {
         self.home.watch(&self.cluster.world);
         mirrors_agree(&self.cluster.world)?;
         sources_agree(&self.cluster.world)?;
-        self.home.nothing_came_from_afar(&self.cluster.world)?;
-        nothing_goes_before_its_mirror_has_it(&self.cluster.world, &self.acknowledged)?;
+        self.home.none_crossed_a_link(&self.cluster.world)?;
+        mirrored_before_removal(&self.cluster.world, &self.acknowledged)?;
         self.tasks.none_is_lost(&self.cluster.world, &self.acknowledged)
     }
 
     /// Heals all faults, and checks that everything is available again soon.
     fn heal(&mut self) -> Result<(), Violation> {
-        self.give(Input::HealAll);
+        self.apply_input(Input::HealAll);
         self.mend_links();
         self.recover(Self::pass)
     }
@@ -201,13 +204,13 @@ impl Storm {
         let usual = link.map_or(LinkSpec::latency(Span::micros(200)), |link| link.spec);
         let ends = if a < b { (a.clone(), b.clone()) } else { (b.clone(), a.clone()) };
         self.links.entry(ends).or_insert(usual);
-        self.give(Input::Link { a, b, spec });
+        self.apply_input(Input::Link { a, b, spec });
     }
 
     /// Restores all links.
     pub(crate) fn mend_links(&mut self) {
         for ((a, b), spec) in std::mem::take(&mut self.links) {
-            self.give(Input::Link { a, b, spec });
+            self.apply_input(Input::Link { a, b, spec });
         }
     }
 
@@ -244,7 +247,7 @@ impl Storm {
         mirrors_are_complete(&self.cluster.world)?;
         sources_are_complete(&self.cluster.world)?;
         sourcings_have_caught_up(&self.cluster.world)?;
-        all_is_handed_on(&self.cluster.world, &self.acknowledged)?;
+        all_is_mirrored(&self.cluster.world, &self.acknowledged)?;
         self.tasks.all_are_done(&self.cluster.world, &self.acknowledged)
     }
 

@@ -31,7 +31,7 @@ impl Storm {
             let span = self.some_time();
             self.pass_unchecked(span);
         }
-        self.give(Input::HealAll);
+        self.apply_input(Input::HealAll);
         // Sometimes links stay slow and lossy.
         if self.rng.below(4) > 0 {
             self.mend_links();
@@ -61,7 +61,7 @@ impl Storm {
             4 => PAUSE.at(process),
             _ => Input::Restart { process },
         };
-        self.give(input);
+        self.apply_input(input);
     }
 
     /// Sends a random request to the API; if `moves`, sometimes one that moves replicas to other servers.

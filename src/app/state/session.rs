@@ -41,7 +41,7 @@ impl SavedSession {
 
     /// Returns its scene and inputs; none if they are damaged.
     pub(crate) fn link(&self) -> Option<Link> {
-        Link::decode_own(&self.link).ok()
+        Link::decode_saved(&self.link).ok()
     }
 
     /// Returns the selected thing.

@@ -187,7 +187,7 @@ impl Engine {
     pub(crate) fn apply_input(&mut self, input: &Input) -> Result<(), InputError> {
         // Time passes up to now, or to what is due before and has yet to happen.
         self.world.idle_until(self.clock.now());
-        self.world.give(input).map(|_| ())
+        self.world.try_apply_input(input).map(|_| ())
     }
 
     /// A client connects to a server.
@@ -337,7 +337,7 @@ impl Engine {
             conn.sent = 0;
         }
         let read = Input::Read { client: conn.name.clone(), operations: conn.read as u64 };
-        let _ = self.world.give(&read);
+        let _ = self.world.try_apply_input(&read);
     }
 
     /// Writes as much as a client's socket takes. Returns the socket if it is full and no task

@@ -4,8 +4,8 @@ use bytes::Bytes;
 
 use crate::client::{Delivery, Dialect};
 use crate::kernel::Time;
-use crate::nats::api::Stamp;
-use crate::nats::api::response::{RawMessage, decoded};
+use crate::nats::api::ServerTime;
+use crate::nats::api::response::{RawMessage, decode_base64};
 use crate::nats::{Headers, Message};
 
 /// The kind of change to a key.
@@ -83,7 +83,7 @@ impl Entry {
     /// Reads the answer to a direct get; also returns the message's subject.
     pub(in crate::client) fn direct(message: &Message, dialect: Dialect) -> Option<(Self, String)> {
         let reason = message.header("Nats-Marker-Reason").filter(|_| dialect == Dialect::Go);
-        let created = message.header("Nats-Time-Stamp").and_then(Stamp::read);
+        let created = message.header("Nats-Time-Stamp").and_then(ServerTime::read);
         let entry = Self {
             key: String::new(),
             value: message.payload.clone(),
@@ -99,13 +99,13 @@ impl Entry {
     /// Reads a message from the API; also returns its subject.
     pub(in crate::client) fn raw(message: &RawMessage, dialect: Dialect) -> Option<(Self, String)> {
         let headers = match &message.hdrs {
-            Some(text) => Some(Headers::from_block(decoded(text)?)),
+            Some(text) => Some(Headers::from_block(decode_base64(text)?)),
             None => None,
         };
         let header = |name: &str| headers.as_ref().and_then(|headers| headers.get(name));
         let reason = header("Nats-Marker-Reason").filter(|_| dialect == Dialect::Go);
         let value: Bytes = match &message.data {
-            Some(text) => decoded(text)?.into(),
+            Some(text) => decode_base64(text)?.into(),
             None => Bytes::new(),
         };
         let entry = Self {

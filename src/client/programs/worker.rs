@@ -173,7 +173,7 @@ impl RunningWorker<'_> {
         }
         let error = match outcome {
             Outcome::Replies(replies) => {
-                replies.first().map(|answer| ApiError::in_answer(&answer.payload))
+                replies.first().map(|answer| ApiError::in_response(&answer.payload))
             }
             _ => None,
         };

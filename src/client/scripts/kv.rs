@@ -8,7 +8,7 @@ use crate::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation}
 use crate::client::{Call, Deliver, Dialect, Outcome, ReadOptions};
 use crate::kernel::Span;
 use crate::nats::Message;
-use crate::nats::api::response::{Got as Stored, List, Nothing};
+use crate::nats::api::response::{EmptyResponse, MsgGetResponse, StreamListResponse};
 use crate::nats::api::{ApiError, StreamInfo};
 
 use super::{Script, StepResult, Stop, kv_writes as writes};
@@ -55,7 +55,7 @@ pub(super) struct BoundBucket {
 
 /// Parses an answer of the API.
 pub(super) fn answer<T: DeserializeOwned>(message: &Message) -> Result<T> {
-    if let Some(error) = ApiError::in_answer(&message.payload) {
+    if let Some(error) = ApiError::in_response(&message.payload) {
         return Err(KvError::Api(error));
     }
     serde_json::from_slice(&message.payload).map_err(|_| KvError::Unreadable)
@@ -121,7 +121,7 @@ fn change(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
 
 fn remove(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let answered = script.api(&format!("STREAM.DELETE.{}", op.stream()), String::new())?;
-    answer::<Nothing>(answered)?;
+    answer::<EmptyResponse>(answered)?;
     Ok(KvResult::Done)
 }
 
@@ -135,7 +135,7 @@ fn buckets(script: &mut Script<'_>) -> StepResult<KvResult> {
     let mut buckets: Vec<StreamInfo> = Vec::new();
     loop {
         let body = json!({ "offset": buckets.len(), "subject": "$KV.*.>" }).to_string();
-        let page: List = answer(script.api("STREAM.LIST", body)?)?;
+        let page: StreamListResponse = answer(script.api("STREAM.LIST", body)?)?;
         let streams = page.streams.unwrap_or_default();
         let over = streams.is_empty();
         buckets.extend(streams);
@@ -177,7 +177,7 @@ pub(super) fn entry(
     } else {
         let body = by_seq.unwrap_or_else(|| json!({ "last_by_subj": subject }).to_string());
         let message = script.api(&format!("STREAM.MSG.GET.{stream}"), body)?;
-        match answer::<Stored>(message) {
+        match answer::<MsgGetResponse>(message) {
             Ok(stored) => stored.message.and_then(|raw| Entry::raw(&raw, op.dialect)),
             Err(KvError::Api(error)) if error.err_code == ApiError::NO_MESSAGE_FOUND.err_code => {
                 return Ok(Err(KvError::KeyNotFound));

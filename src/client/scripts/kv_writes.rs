@@ -6,7 +6,7 @@ use crate::client::kv::{KvError, KvResult, Op, OpKind, Operation};
 use crate::client::{Deliver, Dialect, Draft};
 use crate::kernel::Span;
 use crate::nats::LAST_SUBJECT_SEQUENCE;
-use crate::nats::api::response::Nothing;
+use crate::nats::api::response::EmptyResponse;
 use crate::nats::api::{ApiError, PubAck};
 use crate::nats::time::go_duration;
 
@@ -125,7 +125,7 @@ pub(super) fn purge_deletes(op: &Op, script: &mut Script<'_>) -> StepResult<KvRe
             if old { json!({ "filter": filter }) } else { json!({ "filter": filter, "keep": 1 }) };
         let body = body.to_string();
         let answered = script.api(&format!("STREAM.PURGE.{}", op.stream()), body)?;
-        answer::<Nothing>(answered)?;
+        answer::<EmptyResponse>(answered)?;
         purged += 1;
     }
     Ok(KvResult::Purged(purged))

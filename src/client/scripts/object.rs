@@ -12,8 +12,8 @@ use crate::client::object::{
 use crate::client::{Call, Deliver, Delivery, Dialect, Draft, Outcome, ReadOptions};
 use crate::kernel::{Span, Time};
 use crate::nats::Message;
-use crate::nats::api::response::{Got, Names, decoded};
-use crate::nats::api::{ApiError, Stamp, StreamInfo, to_json_text};
+use crate::nats::api::response::{MsgGetResponse, StreamNamesResponse, decode_base64};
+use crate::nats::api::{ApiError, ServerTime, StreamInfo, to_json_text};
 
 use super::{Script, StepResult, Stop, object_transfer as transfer};
 
@@ -65,7 +65,7 @@ fn bind(op: &Op, script: &mut Script<'_>) -> StepResult<()> {
 
 /// Parses an answer of the API, which may be an error.
 pub(super) fn answer<T: DeserializeOwned>(reply: &Message) -> Result<T, ObjectError> {
-    match ApiError::in_answer(&reply.payload) {
+    match ApiError::in_response(&reply.payload) {
         Some(error) if error == ApiError::STREAM_NOT_FOUND => Err(ObjectError::BucketNotFound),
         Some(error) if error == ApiError::STREAM_NAME_EXISTS => Err(ObjectError::BucketExists),
         Some(error) if error == ApiError::NO_MESSAGE_FOUND => Err(ObjectError::NotFound),
@@ -130,21 +130,22 @@ fn last(op: &Op, script: &mut Script<'_>, bucket: &str, subject: &str) -> Part<(
         return Ok(Ok((got.payload.to_vec(), at)));
     }
     let body = body(op, "last_by_subj", subject);
-    let got = answer::<Got>(script.api(&format!("STREAM.MSG.GET.{stream}"), body)?);
+    let got = answer::<MsgGetResponse>(script.api(&format!("STREAM.MSG.GET.{stream}"), body)?);
     Ok(got.and_then(|got| {
         let message = got.message.ok_or(ObjectError::BadAnswer)?;
-        let payload = message.data.as_deref().and_then(decoded).unwrap_or_default();
+        let payload = message.data.as_deref().and_then(decode_base64).unwrap_or_default();
         Ok((payload, message.time.0.unwrap_or_default()))
     }))
 }
 
 fn time(text: &str) -> Option<Time> {
-    Stamp::read(text)
+    ServerTime::read(text)
 }
 
 /// Returns the name of the stream with a subject: libraries request it before they subscribe.
 pub(super) fn stream_of(op: &Op, script: &mut Script<'_>, subject: &str) -> StepResult<String> {
-    let names: Names = answer(script.api("STREAM.NAMES", body(op, "subject", subject))?)?;
+    let names: StreamNamesResponse =
+        answer(script.api("STREAM.NAMES", body(op, "subject", subject))?)?;
     let first = names.streams.and_then(|streams| streams.into_iter().next());
     Ok(first.ok_or(ObjectError::NoStream)?)
 }

@@ -50,7 +50,7 @@ const SUBS: &[Command; COUNT + 6] = &{
         all[n] = Command {
             verb: Verb::Fault(kind),
             args: args(n),
-            flags: if kind.amount.switch().is_some() { &FLAGS[n] } else { &[] },
+            flags: if kind.value_kind.switch().is_some() { &FLAGS[n] } else { &[] },
             ..Command::new(kind.name, kind.help, kind.notes)
         };
         n += 1;
@@ -84,7 +84,7 @@ const MACHINES: &[[Arg; 2]; COUNT] = &{
     let mut all = [[MACHINE; 2]; COUNT];
     let mut n = 0;
     while n < COUNT {
-        if let Some(dial) = FAULTS[n].amount.dial() {
+        if let Some(dial) = FAULTS[n].value_kind.levels() {
             all[n][1] = Arg::required(dial.name, Kind::Duration, dial.help);
         }
         n += 1;
@@ -107,7 +107,7 @@ const SWITCHES: &[[Flag; 1]; COUNT] = &{
     let mut all = [[Flag::new("", Kind::Switch, "")]; COUNT];
     let mut n = 0;
     while n < COUNT {
-        if let Some(switch) = FAULTS[n].amount.switch() {
+        if let Some(switch) = FAULTS[n].value_kind.switch() {
             all[n] = [Flag::new(switch.name, Kind::Switch, switch.help)];
         }
         n += 1;

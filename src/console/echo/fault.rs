@@ -2,7 +2,7 @@
 
 use crate::client::Behaviour;
 use crate::nats::time::go_duration;
-use crate::world::faults::Amount;
+use crate::world::faults::ValueKind;
 use crate::world::{ClientSpec, Fault, Input};
 
 use super::line_builder::LineBuilder;
@@ -63,14 +63,14 @@ fn inject(fault: &Fault) -> String {
     for name in &fault.at {
         words.add(name);
     }
-    let is_on = match fault.kind.amount {
-        Amount::Duration(_) | Amount::Offset(..) => {
+    let is_on = match fault.kind.value_kind {
+        ValueKind::Duration(_) | ValueKind::Offset(..) => {
             words.add(&go_duration(fault.value.unsigned_abs()));
             fault.value < 0
         }
         _ => fault.value != 0,
     };
-    if let Some(switch) = fault.kind.amount.switch().filter(|_| is_on) {
+    if let Some(switch) = fault.kind.value_kind.switch().filter(|_| is_on) {
         words.add(&format!("--{}", switch.name));
     }
     words.flag("", fault.stream.as_deref());

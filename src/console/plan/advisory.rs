@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::console::format::{capitalized, clock};
-use crate::nats::api::Stamp;
+use crate::nats::api::ServerTime;
 use crate::nats::time::go_duration;
 
 /// The fields of all kinds of events; each kind has some of them.
@@ -12,7 +12,7 @@ use crate::nats::time::go_duration;
 struct Event {
     r#type: String,
     id: String,
-    timestamp: Stamp,
+    timestamp: ServerTime,
     stream: String,
     consumer: String,
     action: String,

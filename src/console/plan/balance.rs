@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 
 use crate::console::plan::Invocation;
-use crate::nats::api::response::Success;
+use crate::nats::api::response::SuccessResponse;
 use crate::nats::api::{ClusterInfo, Placement};
 
 use super::cluster::step_down_body;
@@ -111,7 +111,7 @@ fn balance(
                     cluster: (*name).to_owned(),
                     ..Placement::default()
                 };
-                let done: Result<Success, String> =
+                let done: Result<SuccessResponse, String> =
                     run.api(&format!("{endpoint}.{entity}"), step_down_body(placement))?;
                 let text = match &done {
                     Ok(_) => format!("Successful step down for {what} '{entity}'"),

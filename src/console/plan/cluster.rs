@@ -6,7 +6,7 @@ use serde_json::json;
 use crate::console::format::quoted;
 use crate::console::plan::Invocation;
 use crate::kernel::Span;
-use crate::nats::api::response::Success;
+use crate::nats::api::response::SuccessResponse;
 use crate::nats::api::{Placement, to_json_text};
 use crate::nats::time::go_duration;
 
@@ -39,7 +39,7 @@ pub(crate) fn step_down(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
             quoted(&name)
         ),
     );
-    let done: Result<Success, String> =
+    let done: Result<SuccessResponse, String> =
         run.api(&format!("STREAM.LEADER.STEPDOWN.{name}"), preferred(line))?;
     run.check("", done)?;
     let elected = watch_election(run, &leader, TRIES, "Stream", |run| {
@@ -74,7 +74,8 @@ pub(crate) fn peer_remove(run: &mut Run<'_>, line: &Invocation) -> ScriptResult 
     let peer = line.arg(1).unwrap_or_default();
     let (body, peer) = (json!({ "peer": peer }).to_string(), quoted(peer));
     run.log(run.at(), format!("Removing peer {peer}"));
-    let done: Result<Success, String> = run.api(&format!("STREAM.PEER.REMOVE.{name}"), body)?;
+    let done: Result<SuccessResponse, String> =
+        run.api(&format!("STREAM.PEER.REMOVE.{name}"), body)?;
     run.check("", done)?;
     run.log(run.at(), format!("Requested removal of peer {peer}"));
     Ok(())

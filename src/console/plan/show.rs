@@ -9,7 +9,7 @@ use crate::console::format::{comma, date_time, duration, ibytes};
 use crate::console::width::align_right;
 use crate::kernel::{Span, Time};
 use crate::nats::api::{
-    ClusterInfo, Compression, Discard, PersistMode, Retention, SourceInfo, Stamp, Storage,
+    ClusterInfo, Compression, Discard, PersistMode, Retention, ServerTime, SourceInfo, Storage,
     StreamConfig, StreamInfo, StreamSource,
 };
 use crate::nats::time::utc;
@@ -47,12 +47,12 @@ pub(super) fn stream(info: &StreamInfo, state_only: bool) -> Vec<String> {
 }
 
 /// Formats a moment as date and time of day; if there is none, as the year 1, like Go.
-pub(super) fn date(at: Stamp) -> String {
+pub(super) fn date(at: ServerTime) -> String {
     at.0.map_or_else(|| "0001-01-01 00:00:00".to_owned(), |at| date_time(utc(at)))
 }
 
 /// Formats the time from one moment to another; "never" if there is none.
-pub(super) fn ago(now: Time, at: Stamp) -> String {
+pub(super) fn ago(now: Time, at: ServerTime) -> String {
     at.0.map_or_else(|| "never".to_owned(), |at| duration(now.since(at)))
 }
 
@@ -201,7 +201,7 @@ fn source(source: &StreamSource) -> String {
     parts.join(", ")
 }
 
-fn cluster(block: &mut Columns, group: &ClusterInfo, ts: Stamp) {
+fn cluster(block: &mut Columns, group: &ClusterInfo, ts: ServerTime) {
     block.title("Cluster Information");
     block.row("Name", &group.name);
     block.row_if_any("Cluster Group", &group.raft_group);

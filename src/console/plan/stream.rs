@@ -3,7 +3,7 @@
 use crate::console::plan::Invocation;
 use crate::console::suggest::nearest;
 use crate::nats::api::StreamInfo;
-use crate::nats::api::response::Names;
+use crate::nats::api::response::StreamNamesResponse;
 
 use super::{Run, ScriptResult};
 
@@ -28,7 +28,7 @@ pub(super) fn pick_named(
     {
         return Ok(info);
     }
-    let names: Result<Names, String> = run.api("STREAM.NAMES", "")?;
+    let names: Result<StreamNamesResponse, String> = run.api("STREAM.NAMES", "")?;
     let known = run.check(pick, names)?.streams.unwrap_or_default();
     if known.iter().any(|known| known == name) {
         let again = info(run, name)?;

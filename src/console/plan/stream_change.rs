@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use crate::console::format::pretty_json;
 use crate::console::plan::Invocation;
-use crate::nats::api::response::{Purged, Success};
+use crate::nats::api::response::{StreamPurgeResponse, SuccessResponse};
 use crate::nats::api::{StreamConfig, StreamInfo, to_json_text};
 
 use super::config::{apply, defaults};
@@ -99,7 +99,7 @@ pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let Some(name) = line.arg(0).filter(|name| is_token(name)) else {
         return Err(run.fail("--force requires a stream name"));
     };
-    let removed: Result<Success, String> = run.api(&format!("STREAM.DELETE.{name}"), "")?;
+    let removed: Result<SuccessResponse, String> = run.api(&format!("STREAM.DELETE.{name}"), "")?;
     run.check("", removed)?;
     run.hint(format!("Stream {name} was removed. (The real CLI prints nothing.)"));
     Ok(())
@@ -126,7 +126,8 @@ pub(crate) fn purge(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let all = body.seq.is_none() && body.keep.is_none() && body.filter.is_none();
     let name = &stream.config.name;
     let body = if all { String::new() } else { to_json_text(&body) };
-    let purged: Result<Purged, String> = run.api(&format!("STREAM.PURGE.{name}"), body)?;
+    let purged: Result<StreamPurgeResponse, String> =
+        run.api(&format!("STREAM.PURGE.{name}"), body)?;
     let purged = run.check("could not purge Stream", purged)?.purged;
     run.print(format!("Purged {purged} messages from {name}"));
     run.print("");
@@ -151,7 +152,7 @@ pub(crate) fn rmm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let stream = pick(run, line, "could not load Stream")?;
     confirm(run, line)?;
     let name = &stream.config.name;
-    let removed: Result<Success, String> =
+    let removed: Result<SuccessResponse, String> =
         run.api(&format!("STREAM.MSG.DELETE.{name}"), to_json_text(&Body { seq }))?;
     run.check("", removed)?;
     run.hint(format!("Message {seq} of {name} was removed. (The real CLI prints nothing.)"));

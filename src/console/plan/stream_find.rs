@@ -6,7 +6,7 @@ use crate::console::format::{comma, pretty_json};
 use crate::console::plan::Invocation;
 use crate::console::table::Table;
 use crate::kernel::Span;
-use crate::nats::api::{Stamp, StreamInfo, to_json_text};
+use crate::nats::api::{ServerTime, StreamInfo, to_json_text};
 
 use super::stream::{confirm, pick};
 use super::stream_list::{all, table};
@@ -37,7 +37,7 @@ pub(super) fn matching(run: &mut Run<'_>, line: &Invocation) -> ScriptResult<Vec
 
 /// Returns whether a stream matches all flags.
 fn matches(info: &StreamInfo, line: &Invocation) -> bool {
-    let older = |flag, at: Stamp| {
+    let older = |flag, at: ServerTime| {
         let least = line.span(flag).filter(|span| *span > Span::ZERO);
         least.is_none_or(|least| match (at.0, info.ts.0) {
             (Some(at), Some(now)) => now.since(at) > least,

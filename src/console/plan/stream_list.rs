@@ -10,7 +10,7 @@ use crate::console::format::{comma, ibytes, pretty_json};
 use crate::console::plan::Invocation;
 use crate::console::table::{Cell, Table};
 use crate::kernel::Time;
-use crate::nats::api::response::{List, Names};
+use crate::nats::api::response::{StreamListResponse, StreamNamesResponse};
 use crate::nats::api::{ClusterInfo, StreamInfo, to_json_text};
 
 use super::show::{ago, date, storage};
@@ -29,7 +29,7 @@ struct ListBody<'a> {
 pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let subject = line.text("subject").unwrap_or_default();
     if line.on("names") {
-        let names: Result<Names, String> =
+        let names: Result<StreamNamesResponse, String> =
             run.api("STREAM.NAMES", to_json_text(&ListBody { offset: 0, subject }))?;
         let names = run.check("", names)?.streams.unwrap_or_default();
         if line.on("json") {
@@ -205,7 +205,7 @@ pub(super) fn all(run: &mut Run<'_>, subject: &str) -> ScriptResult<Vec<StreamIn
     let mut streams: Vec<StreamInfo> = Vec::new();
     loop {
         let body = to_json_text(&ListBody { offset: streams.len(), subject });
-        let page: Result<List, String> = run.api("STREAM.LIST", body)?;
+        let page: Result<StreamListResponse, String> = run.api("STREAM.LIST", body)?;
         let page = run.check("could not list streams", page)?;
         let some = page.streams.unwrap_or_default();
         let last = some.is_empty();

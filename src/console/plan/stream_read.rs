@@ -7,8 +7,8 @@ use crate::console::format::{comma, go_time, pretty_json};
 use crate::console::plan::Invocation;
 use crate::kernel::Time;
 use crate::nats::Headers;
-use crate::nats::api::response::{Got, RawMessage, decoded};
-use crate::nats::api::{ApiError, Moment, to_json_text};
+use crate::nats::api::response::{MsgGetResponse, RawMessage, decode_base64};
+use crate::nats::api::{ApiError, ClientTime, to_json_text};
 use crate::nats::go_json::is_default;
 
 use super::message::{body, header_lines};
@@ -26,7 +26,7 @@ struct GetBody<'a> {
     #[serde(skip_serializing_if = "str::is_empty")]
     next_by_subj: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
-    start_time: Option<Moment>,
+    start_time: Option<ClientTime>,
 }
 
 /// `nats stream info` and `nats stream state`
@@ -102,7 +102,7 @@ pub(crate) fn view(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let mut seq = start.max(state.first_seq).max(1);
     let mut since = line
         .span("since")
-        .map(|ago| Moment::from(Time(run.at().nanos().saturating_sub(ago.as_nanos()))));
+        .map(|ago| ClientTime::from(Time(run.at().nanos().saturating_sub(ago.as_nanos()))));
     for _ in 0..size {
         if state.messages == 0 || seq > state.last_seq {
             break;
@@ -154,17 +154,17 @@ fn fetch(
     stream: &str,
     wanted: &GetBody<'_>,
 ) -> ScriptResult<Result<RawMessage, String>> {
-    let got: Result<Got, String> =
+    let got: Result<MsgGetResponse, String> =
         run.api(&format!("STREAM.MSG.GET.{stream}"), to_json_text(wanted))?;
     Ok(got.and_then(|got| got.message.ok_or_else(|| "no message in the answer".to_owned())))
 }
 
 fn text(message: &RawMessage) -> String {
-    let bytes = message.data.as_deref().and_then(decoded).unwrap_or_default();
+    let bytes = message.data.as_deref().and_then(decode_base64).unwrap_or_default();
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
 fn headers(message: &RawMessage) -> Vec<String> {
-    let block = message.hdrs.as_deref().and_then(decoded).map(Bytes::from);
+    let block = message.hdrs.as_deref().and_then(decode_base64).map(Bytes::from);
     header_lines(block.map(Headers::from_block).as_ref())
 }

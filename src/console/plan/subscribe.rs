@@ -7,7 +7,7 @@ use crate::console::format::quoted;
 use crate::console::plan::Invocation;
 use crate::kernel::Time;
 use crate::nats::Message;
-use crate::nats::api::response::Names;
+use crate::nats::api::response::StreamNamesResponse;
 use crate::nats::api::to_json_text;
 use crate::nats::time::rfc3339;
 
@@ -68,7 +68,7 @@ fn ordered<'a>(
     let stream = match line.text("stream") {
         Some(stream) => stream.to_owned(),
         None => {
-            let names: Result<Names, String> =
+            let names: Result<StreamNamesResponse, String> =
                 run.api("STREAM.NAMES", to_json_text(&Body { subject }))?;
             let names = run.check("", names)?.streams.unwrap_or_default();
             match names.into_iter().next() {

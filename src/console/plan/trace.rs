@@ -7,7 +7,7 @@ use crate::console::columns::Columns;
 use crate::console::format::quoted;
 use crate::console::plan::Invocation;
 use crate::kernel::{Span, Time};
-use crate::nats::api::Stamp;
+use crate::nats::api::ServerTime;
 use crate::nats::time::go_duration;
 use crate::nats::{TRACE_DEST, TRACE_HOP, TRACE_ONLY};
 
@@ -107,7 +107,7 @@ fn hop(trace: &Value) -> &str {
 }
 
 fn time(step: &Value) -> Option<Time> {
-    Stamp::read(text(step, "ts"))
+    ServerTime::read(text(step, "ts"))
 }
 
 /// Returns the place of the trace that the next server sent.

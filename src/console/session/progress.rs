@@ -75,7 +75,7 @@ impl Session {
         while world.now() < end {
             for input in self.poll(world) {
                 // It was checked when it was requested; an invalid one has no effect.
-                let _ = world.give(&input);
+                let _ = world.try_apply_input(&input);
             }
             if !self.is_running(world) {
                 return;

@@ -108,7 +108,7 @@ fn whatever_is_typed_comes_to_an_end() {
             assert_eq!(error.is_some(), state == State::Failed, "{line}: {printed}");
             assert!(error.is_none_or(|line| line.text.starts_with("nats: error: ")), "{line}");
             for input in console.session.interrupt(&console.world) {
-                console.world.give(&input).expect("an interruption");
+                console.world.try_apply_input(&input).expect("an interruption");
             }
         }
     }
@@ -166,13 +166,13 @@ fn any_number_can_be_typed() {
         let typed = std::panic::AssertUnwindSafe(|| {
             let TestConsole { world, session } = &mut console;
             for input in session.enter(&line, world) {
-                world.give(&input).expect("what the console gives");
+                world.try_apply_input(&input).expect("what the console gives");
             }
             session.run(world, Span::millis(200));
             let entry = session.entries().last().expect("an entry");
             let _ = session.render(entry, world);
             for input in session.interrupt(world) {
-                world.give(&input).expect("an interruption");
+                world.try_apply_input(&input).expect("an interruption");
             }
             session.take_beginning().map(World::new)
         });

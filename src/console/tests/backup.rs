@@ -50,16 +50,16 @@ fn a_stream_that_is_lost_comes_back_with_its_consumers() {
     let (text, _) = console.types("nats pub b.x more -J");
     assert!(text.contains("Sequence: 8"), "{text}");
     console.world.run_until(console.world.now() + Span::secs(2));
-    check::copies_agree(&console.world).unwrap();
+    check::replicas_agree(&console.world).unwrap();
 
     // Any next leader has all of it, and so has a server that lost its disk.
     let leader = console.world.stream(0, "B").and_then(|view| view.leader()).unwrap();
     let process = console.world.name(leader).to_owned();
-    console.world.give(&CRASH.set(process.clone(), LOSE_DISK)).unwrap();
+    console.world.try_apply_input(&CRASH.set(process.clone(), LOSE_DISK)).unwrap();
     console.world.run_until(console.world.now() + Span::secs(20));
-    console.world.give(&Input::Restart { process }).unwrap();
+    console.world.try_apply_input(&Input::Restart { process }).unwrap();
     console.world.run_until(console.world.now() + Span::secs(30));
-    check::copies_agree(&console.world).unwrap();
+    check::replicas_agree(&console.world).unwrap();
     let lost = console.world.server(leader).unwrap().stream("B").unwrap();
     assert_eq!((lost.stream.store().len(), lost.stream.store().last_seq()), (6, 8));
     let (text, _) = console.types("nats stream view B");

@@ -114,7 +114,7 @@ fn every_fault_does_what_its_examples_say() {
             assert_eq!(is_listed, !state.is_empty(), "{line}: {states:?}");
             for fault in console.world.faults() {
                 if let Some(heal) = fault.heal() {
-                    console.world.give(&heal).unwrap();
+                    console.world.try_apply_input(&heal).unwrap();
                 }
             }
             console.done("fault heal all");
@@ -285,7 +285,7 @@ fn a_command_waits_while_its_client_reconnects() {
     }
     let inputs = console.session.enter("nats stream ls", &console.world);
     for input in &inputs {
-        console.world.give(input).unwrap();
+        console.world.try_apply_input(input).unwrap();
     }
     let render = |console: &TestConsole| {
         let entry = console.session.entries().last().unwrap();

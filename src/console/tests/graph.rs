@@ -12,7 +12,7 @@ impl TestConsole {
         let end = self.world.now() + span;
         loop {
             for input in self.session.poll(&self.world) {
-                self.world.give(&input).expect("what a line needs");
+                self.world.try_apply_input(&input).expect("what a line needs");
             }
             if self.world.now() >= end {
                 return;
@@ -39,7 +39,7 @@ impl TestConsole {
     /// Presses Ctrl+C.
     fn interrupts(&mut self) {
         for input in self.session.interrupt(&self.world) {
-            self.world.give(&input).expect("an interruption");
+            self.world.try_apply_input(&input).expect("an interruption");
         }
     }
 }
@@ -98,7 +98,7 @@ fn a_consumer_is_drawn_until_an_open_request_is_interrupted() {
     loop {
         console.world.run_until(console.world.now() + Span::millis(100));
         if let [input] = console.session.poll(&console.world).as_slice() {
-            console.world.give(input).expect("a request");
+            console.world.try_apply_input(input).expect("a request");
             break;
         }
     }

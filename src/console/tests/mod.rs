@@ -32,7 +32,7 @@ impl TestConsole {
     fn output_of(&mut self, line: &str) -> Output {
         let Self { world, session } = self;
         for input in session.enter(line, world) {
-            world.give(&input).expect(line);
+            world.try_apply_input(&input).expect(line);
         }
         session.run(world, Span::secs(30));
         session.render(session.entries().last().expect(line), world)

@@ -101,7 +101,7 @@ fn what_only_looks_like_a_trace_does_no_harm() {
     let inbox = format!("{}{}", crate::console::TRACES, console.world.now().nanos());
     let TestConsole { world, session } = &mut console;
     for input in session.enter("nats trace orders.new", world) {
-        world.give(&input).unwrap();
+        world.try_apply_input(&input).unwrap();
     }
     let in_circles = r#"{"request":{"header":{"Nats-Trace-Hop":["1"]}},
         "events":[{"type":"eg","kind":1,"hop":"1"},{"type":"eg","kind":77,"hop":"1"}]}"#;
@@ -109,7 +109,7 @@ fn what_only_looks_like_a_trace_does_no_harm() {
     for text in [in_circles, begins, "{}", "[]", "x"] {
         let message = Draft { subject: inbox.clone(), text: text.to_owned(), ..Draft::default() };
         let call = Call::Publish { message, count: 1 };
-        world.give(&Input::Call { client: "checkout".to_owned(), call }).unwrap();
+        world.try_apply_input(&Input::Call { client: "checkout".to_owned(), call }).unwrap();
     }
     session.run(world, Span::secs(30));
     let output = session.render(session.entries().last().unwrap(), world);

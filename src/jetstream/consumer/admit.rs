@@ -2,8 +2,9 @@
 
 use crate::jetstream::api::ConsumerCall;
 use crate::nats::api::{
-    AckPolicy, ApiError, ConsumerAction, ConsumerConfig, ConsumerCreateRequest, DeliverPolicy,
-    Moment, PriorityPolicy, Retention, Storage, StreamConfig, add_version, limit, remove_version,
+    AckPolicy, ApiError, ClientTime, ConsumerAction, ConsumerConfig, ConsumerCreateRequest,
+    DeliverPolicy, PriorityPolicy, Retention, Storage, StreamConfig, add_version, limit,
+    remove_version,
 };
 use crate::nats::subject::overlaps;
 
@@ -237,9 +238,9 @@ fn set_required_level(config: &mut ConsumerConfig) {
 }
 
 /// Returns a configuration that pauses until then; none resumes.
-pub fn with_pause(config: &ConsumerConfig, until: Option<&Moment>) -> ConsumerConfig {
+pub fn with_pause(config: &ConsumerConfig, until: Option<&ClientTime>) -> ConsumerConfig {
     let mut config = config.clone();
-    config.pause_until = until.map(Moment::utc);
+    config.pause_until = until.map(ClientTime::utc);
     set_required_level(&mut config);
     config
 }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::jetstream::cow::CowMap;
 use crate::kernel::Time;
-use crate::nats::api::{SequenceInfo, Stamp};
+use crate::nats::api::{SequenceInfo, ServerTime};
 
 /// A position: the number of a delivery, and a sequence of the stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -21,7 +21,7 @@ pub struct SequencePair {
 impl SequencePair {
     /// Returns it as in a consumer's info, with the time at which it last moved.
     pub(super) fn info(self, last_active: Option<Time>) -> SequenceInfo {
-        let last_active = last_active.map(Stamp::from);
+        let last_active = last_active.map(ServerTime::from);
         SequenceInfo { consumer_seq: self.dseq, stream_seq: self.sseq, last_active }
     }
 }

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::kernel::{Rng, Time};
 use crate::nats::api::{
-    AckPolicy, ApiError, ConsumerConfig, DeliverPolicy, Moment, ReplayPolicy, to_json,
+    AckPolicy, ApiError, ClientTime, ConsumerConfig, DeliverPolicy, ReplayPolicy, to_json,
 };
 use crate::nats::{Headers, Message, Subject};
 
@@ -33,7 +33,7 @@ pub enum Start {
     /// The message with this sequence.
     Seq(u64),
     /// The first message stored at this time or later.
-    Time(Moment),
+    Time(ClientTime),
 }
 
 /// The result of a response.

@@ -16,7 +16,7 @@ use std::sync::Arc;
 use crate::jetstream::cow::CowMap;
 use crate::kernel::Time;
 use crate::nats::Subject;
-use crate::nats::api::{LostData, Stamp, Storage, StreamState};
+use crate::nats::api::{LostData, ServerTime, Storage, StreamState};
 
 pub use message::{StoredMessage, Ttl, message_size};
 
@@ -130,9 +130,9 @@ impl MessageStore {
             messages: self.len(),
             bytes: self.bytes,
             first_seq: self.first_seq(),
-            first_ts: Stamp(self.first().map(|message| message.at)),
+            first_ts: ServerTime(self.first().map(|message| message.at)),
             last_seq: self.last_seq,
-            last_ts: Stamp(self.last_at),
+            last_ts: ServerTime(self.last_at),
             num_subjects: self.num_subjects(),
             num_deleted: self.num_deleted(),
             lost: self.lost.clone(),

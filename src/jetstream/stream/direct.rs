@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use crate::jetstream::store::StoredMessage;
 use crate::nats::Headers;
-use crate::nats::api::{DirectGetRequest, Moment};
+use crate::nats::api::{ClientTime, DirectGetRequest};
 use crate::nats::time::rfc3339;
 
 use super::Stream;
@@ -82,7 +82,7 @@ impl Stream {
     pub fn direct_get(&self, request: &DirectGetRequest) -> Vec<DirectReply> {
         let (last, next) = (!request.last_by_subj.is_empty(), !request.next_by_subj.is_empty());
         let multi = !request.multi_last.is_empty();
-        let start = request.start_time.as_ref().map(Moment::at);
+        let start = request.start_time.as_ref().map(ClientTime::at);
         let seq = request.seq > 0;
         if !seq && !last && !next && !multi && start.is_none() {
             return vec![DirectReply::empty()];

@@ -2,7 +2,7 @@
 //! words.
 
 use crate::nats::api::{
-    ApiError, CreateRequest, Discard, PersistMode, Retention, Storage, StreamConfig,
+    ApiError, Discard, PersistMode, Retention, Storage, StreamConfig, StreamCreateRequest,
     SubjectTransform, remove_version,
 };
 use crate::nats::subject::{is_subset, is_valid_pattern, overlaps};
@@ -33,12 +33,12 @@ pub struct Limits {
 /// # Errors
 /// The first error.
 pub fn normalise(
-    request: CreateRequest,
+    request: StreamCreateRequest,
     limits: Limits,
     known: ConfigLookup<'_>,
 ) -> Result<StreamConfig, ApiError> {
     let wrong = |why: &str| Err(ApiError::invalid_config(why));
-    let CreateRequest { mut config, pedantic } = request;
+    let StreamCreateRequest { mut config, pedantic } = request;
     check_name(&config.name)?;
     check_resources(&config, limits)?;
     if config.description.len() > MAX_DESCRIPTION {

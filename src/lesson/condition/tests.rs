@@ -16,7 +16,7 @@ fn world() -> World {
     };
     let call = Call::JsPublish { message, count: 2, retries: 2 };
     let input = Input::Call { client: "checkout".to_owned(), call };
-    world.give(&input).unwrap_or_else(|why| panic!("{why}"));
+    world.try_apply_input(&input).unwrap_or_else(|why| panic!("{why}"));
     assert!(world.run_idle(Span::secs(5)));
     let end = world.now() + Span::secs(2);
     world.run_until(end);
@@ -126,7 +126,7 @@ fn a_key_is_what_its_last_message_makes_it() {
     let mut world = world();
     let mut give = |call| {
         let input = Input::Call { client: "checkout".to_owned(), call };
-        world.give(&input).unwrap_or_else(|why| panic!("{why}"));
+        world.try_apply_input(&input).unwrap_or_else(|why| panic!("{why}"));
         assert!(world.run_idle(Span::secs(5)));
     };
     let subjects = r#""subjects":["$KV.config.>"],"max_msgs_per_subject":3"#;
@@ -175,7 +175,7 @@ fn an_application_has_an_error_whatever_it_was_that_went_wrong() {
     let mut world = world();
     let mut tell = |call: Call, wanted: &str| {
         let input = Input::Call { client: "checkout".to_owned(), call };
-        world.give(&input).unwrap_or_else(|why| panic!("{why}"));
+        world.try_apply_input(&input).unwrap_or_else(|why| panic!("{why}"));
         assert!(world.run_idle(Span::secs(20)));
         let text = format!("app checkout error == {wanted}");
         assert!(holds(&world, &text), "{text}");
@@ -234,7 +234,7 @@ fn conditions_read_how_far_a_mirror_is() {
     let config = r#"{"name":"COPY","mirror":{"name":"ORDERS"}}"#;
     let (subject, body) = ("$JS.API.STREAM.CREATE.COPY".to_owned(), config.to_owned());
     let input = Input::Call { client: "cli".to_owned(), call: Call::Api { subject, body } };
-    world.give(&input).unwrap_or_else(|why| panic!("{why}"));
+    world.try_apply_input(&input).unwrap_or_else(|why| panic!("{why}"));
     world.run_until(world.now() + Span::secs(3));
     for text in [
         "stream us-east/COPY follows == 1",

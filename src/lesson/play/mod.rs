@@ -212,7 +212,7 @@ impl Playthrough {
     /// then would be true only for a moment, and time does not pass while the learner reads.
     fn spreads(&mut self, world: &World) -> bool {
         self.spreads_until = self.spreads_until.filter(|until| {
-            world.now() < *until && !world.streams().iter().all(StreamView::is_level)
+            world.now() < *until && !world.streams().iter().all(StreamView::is_caught_up)
         });
         self.spreads_until.is_some()
     }

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use serde::Serialize;
 
-use super::{Stamp, to_json};
+use super::{ServerTime, to_json};
 
 /// An API request and its response.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -13,7 +13,7 @@ pub struct ApiAudit<'a> {
     /// Its unique id.
     pub id: &'a str,
     /// The time of the response.
-    pub timestamp: Stamp,
+    pub timestamp: ServerTime,
     /// The server that responded.
     pub server: &'a str,
     /// The client that sent the request.
@@ -35,7 +35,7 @@ pub struct ApiAudit<'a> {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct AuditedClient<'a> {
     /// The time when it connected.
-    pub start: Stamp,
+    pub start: ServerTime,
     /// Its address.
     pub host: &'a str,
     /// Its connection's number on its server.

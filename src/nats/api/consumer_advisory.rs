@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use serde::Serialize;
 
-use super::{Moment, to_json};
+use super::{ClientTime, to_json};
 use crate::kernel::Time;
 
 /// An advisory or metric, without the fields that all have in common.
@@ -47,7 +47,7 @@ pub enum ConsumerAdvisory {
         /// True if it was paused.
         paused: bool,
         /// The time until which it is paused, if it ever was.
-        until: Option<Moment>,
+        until: Option<ClientTime>,
     },
     /// A client was pinned: it gets all messages from now on.
     Pinned {
@@ -103,7 +103,7 @@ struct Event<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     paused: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pause_until: Option<Moment>,
+    pause_until: Option<ClientTime>,
     #[serde(skip_serializing_if = "Option::is_none")]
     leader: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -128,7 +128,7 @@ struct Event<'a> {
 
 /// The consumer that publishes an advisory.
 #[derive(Debug, Clone, Copy)]
-pub struct Publisher<'a> {
+pub struct AdvisorySource<'a> {
     /// The stream.
     pub stream: &'a str,
     /// The consumer.
@@ -174,7 +174,7 @@ impl ConsumerAdvisory {
     }
 
     /// Returns its JSON, with `id` as its unique id.
-    pub fn to_json(&self, id: &str, now: Time, by: Publisher<'_>) -> Bytes {
+    pub fn to_json(&self, id: &str, now: Time, by: AdvisorySource<'_>) -> Bytes {
         let mut event = Event {
             r#type: format!("io.nats.jetstream.{}", self.kind()),
             id,
@@ -202,7 +202,7 @@ impl ConsumerAdvisory {
             }
             Self::Pause { paused, until } => {
                 event.paused = Some(*paused);
-                event.pause_until = Some(until.clone().unwrap_or_else(Moment::zero));
+                event.pause_until = Some(until.clone().unwrap_or_else(ClientTime::zero));
             }
             Self::Pinned { group, id } => {
                 event.account = Some(by.account);
@@ -238,7 +238,7 @@ mod tests {
 
     #[test]
     fn an_advisory_is_written_as_the_server_does() {
-        let by = Publisher { stream: "S", consumer: "C", account: "$G", domain: None };
+        let by = AdvisorySource { stream: "S", consumer: "C", account: "$G", domain: None };
         let reason = "".into();
         let term = ConsumerAdvisory::Terminated { dseq: 2, sseq: 3, deliveries: 1, reason };
         assert_eq!(
@@ -250,7 +250,7 @@ mod tests {
             )
         );
         assert_eq!(term.subject("S", "C"), "$JS.EVENT.ADVISORY.CONSUMER.MSG_TERMINATED.S.C");
-        let by = Publisher { domain: Some("hub"), ..by };
+        let by = AdvisorySource { domain: Some("hub"), ..by };
         let pinned = ConsumerAdvisory::Pinned { group: "g".into(), id: "p".into() };
         assert_eq!(
             pinned.to_json("x", Time::ZERO, by),

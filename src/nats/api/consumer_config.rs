@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::Moment;
+use super::ClientTime;
 use super::consumer_policy::{AckPolicy, DeliverPolicy, PriorityPolicy, ReplayPolicy};
 use crate::nats::go_json::{self, is_default};
 
@@ -29,7 +29,7 @@ pub struct ConsumerConfig {
     pub opt_start_seq: u64,
     /// The time with which it begins, for [`DeliverPolicy::ByStartTime`].
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub opt_start_time: Option<Moment>,
+    pub opt_start_time: Option<ClientTime>,
     /// The way in which clients acknowledge messages.
     pub ack_policy: AckPolicy,
     /// The time clients have to acknowledge a message before it is redelivered.
@@ -105,7 +105,7 @@ pub struct ConsumerConfig {
     pub metadata: BTreeMap<String, String>,
     /// The time until which it is paused.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub pause_until: Option<Moment>,
+    pub pause_until: Option<ClientTime>,
     /// The names of its priority groups.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub priority_groups: Vec<String>,

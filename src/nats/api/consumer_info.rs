@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{ClusterInfo, ConsumerConfig, Moment, Stamp};
+use super::{ClientTime, ClusterInfo, ConsumerConfig, ServerTime};
 use crate::nats::go_json::is_default;
 
 /// A position in a consumer's deliveries and in its stream.
@@ -18,7 +18,7 @@ pub struct SequenceInfo {
     pub stream_seq: u64,
     /// The time when it last moved.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub last_active: Option<Stamp>,
+    pub last_active: Option<ServerTime>,
 }
 
 /// A consumer's configuration and state.
@@ -30,7 +30,7 @@ pub struct ConsumerInfo {
     /// Its name.
     pub name: String,
     /// The time when it was created.
-    pub created: Stamp,
+    pub created: ServerTime,
     /// Its configuration.
     pub config: Arc<ConsumerConfig>,
     /// The last message it delivered.
@@ -58,7 +58,7 @@ pub struct ConsumerInfo {
     #[serde(skip_serializing_if = "is_default")]
     pub pause_remaining: i64,
     /// The time of this report.
-    pub ts: Stamp,
+    pub ts: ServerTime,
     /// Its priority groups.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub priority_groups: Vec<PriorityGroupState>,
@@ -74,12 +74,12 @@ pub struct PriorityGroupState {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub pinned_client_id: String,
     /// The time since when it has it.
-    pub pinned_ts: Stamp,
+    pub pinned_ts: ServerTime,
 }
 
 /// The response to a request to create a consumer or to get its info.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct ConsumerBody {
+pub struct ConsumerInfoResponse {
     /// The consumer.
     #[serde(flatten)]
     pub info: Option<ConsumerInfo>,
@@ -87,7 +87,7 @@ pub struct ConsumerBody {
 
 /// The response to a request to reset a consumer.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct ConsumerReset {
+pub struct ConsumerResetResponse {
     /// The consumer.
     #[serde(flatten)]
     pub info: Option<ConsumerInfo>,
@@ -97,26 +97,26 @@ pub struct ConsumerReset {
 
 /// The response to a request to pause or resume a consumer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ConsumerPaused {
+pub struct ConsumerPauseResponse {
     /// True if it is paused.
     pub paused: bool,
     /// The time until which it is paused, in UTC.
-    pub pause_until: Moment,
+    pub pause_until: ClientTime,
     /// The nanoseconds until it is resumed.
     #[serde(default, skip_serializing_if = "is_default")]
     pub pause_remaining: i64,
 }
 
-impl Default for ConsumerPaused {
+impl Default for ConsumerPauseResponse {
     fn default() -> Self {
-        Self { paused: false, pause_until: Moment::zero(), pause_remaining: 0 }
+        Self { paused: false, pause_until: ClientTime::zero(), pause_remaining: 0 }
     }
 }
 
 /// The response to a request for the names of consumers.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct ConsumerNames {
+pub struct ConsumerNamesResponse {
     /// The total number.
     pub total: u64,
     /// The number of those before the first one here.
@@ -130,7 +130,7 @@ pub struct ConsumerNames {
 /// The response to a request for a list of consumers.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct ConsumerList {
+pub struct ConsumerListResponse {
     /// The total number.
     pub total: u64,
     /// The number of those before the first one here.
@@ -170,7 +170,7 @@ mod tests {
             config: config.into(),
             ..ConsumerInfo::default()
         };
-        let body = ConsumerReset { info: Some(info), reset_seq: 1 };
+        let body = ConsumerResetResponse { info: Some(info), reset_seq: 1 };
         assert_eq!(
             to_json_text(&Response::new("consumer_reset", body)),
             concat!(
@@ -191,16 +191,16 @@ mod tests {
     fn zeroes_stand_beside_errors() {
         let error = || ApiError::CONSUMER_NOT_FOUND;
         let end = |text: String| text.split_once("\"consumer not found\"}").unwrap().1.to_owned();
-        let paused = Response::<ConsumerPaused>::error("consumer_pause", error());
+        let paused = Response::<ConsumerPauseResponse>::error("consumer_pause", error());
         assert_eq!(
             end(to_json_text(&paused)),
             r#","paused":false,"pause_until":"0001-01-01T00:00:00Z"}"#
         );
-        let names = Response::<ConsumerNames>::error("consumer_names", error());
+        let names = Response::<ConsumerNamesResponse>::error("consumer_names", error());
         assert_eq!(end(to_json_text(&names)), r#","total":0,"offset":0,"limit":0,"consumers":[]}"#);
-        let reset = Response::<ConsumerReset>::error("consumer_reset", error());
+        let reset = Response::<ConsumerResetResponse>::error("consumer_reset", error());
         assert_eq!(end(to_json_text(&reset)), r#","reset_seq":0}"#);
-        let info = Response::<ConsumerBody>::error("consumer_info", error());
+        let info = Response::<ConsumerInfoResponse>::error("consumer_info", error());
         assert_eq!(end(to_json_text(&info)), "}");
     }
 }

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use super::request::{decoded, optional, strict};
-use super::{ApiError, ConsumerAction, ConsumerConfig, Moment};
+use super::{ApiError, ClientTime, ConsumerAction, ConsumerConfig};
 use crate::nats::go_json;
 
 /// A request to create or update a consumer.
@@ -34,7 +34,7 @@ pub struct ConsumerListRequest {
 #[serde(default, rename = "server.JSApiConsumerPauseRequest")]
 pub struct PauseRequest {
     /// The time until which it is paused; none to resume it.
-    pub pause_until: Option<Moment>,
+    pub pause_until: Option<ClientTime>,
 }
 
 /// A request to unpin the client that is pinned.

@@ -23,14 +23,14 @@ pub struct ApiError {
 /// The part that all answers of the API have in common.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-struct Answer {
+struct ErrorResponse {
     error: Option<ApiError>,
 }
 
 impl ApiError {
     /// Returns the error in an answer of the API or a publish acknowledgement, if it is one.
-    pub fn in_answer(payload: &[u8]) -> Option<Self> {
-        serde_json::from_slice::<Answer>(payload).ok()?.error
+    pub fn in_response(payload: &[u8]) -> Option<Self> {
+        serde_json::from_slice::<ErrorResponse>(payload).ok()?.error
     }
 }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::source::{External, SubjectTransform};
-use super::{ApiError, Stamp, StreamConfig};
+use super::{ApiError, ServerTime, StreamConfig};
 use crate::nats::go_json::is_default;
 
 /// The contents of a stream, in numbers.
@@ -20,11 +20,11 @@ pub struct StreamState {
     /// The first sequence in it; one above `last_seq` if it was emptied, 0 if it is new.
     pub first_seq: u64,
     /// The time when the first message was stored.
-    pub first_ts: Stamp,
+    pub first_ts: ServerTime,
     /// The highest sequence ever assigned.
     pub last_seq: u64,
     /// The time when the last message was stored.
-    pub last_ts: Stamp,
+    pub last_ts: ServerTime,
     /// The number of subjects of its messages.
     #[serde(skip_serializing_if = "is_default")]
     pub num_subjects: u64,
@@ -61,7 +61,7 @@ pub struct StreamInfo {
     /// Its configuration.
     pub config: Arc<StreamConfig>,
     /// The time when it was created.
-    pub created: Stamp,
+    pub created: ServerTime,
     /// Its contents, in numbers.
     pub state: StreamState,
     /// The domain of the server that responded.
@@ -80,7 +80,7 @@ pub struct StreamInfo {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub alternates: Vec<StreamAlternate>,
     /// The time of this report.
-    pub ts: Stamp,
+    pub ts: ServerTime,
 }
 
 /// The servers that a stream or consumer is on.
@@ -98,7 +98,7 @@ pub struct ClusterInfo {
     pub leader: String,
     /// The time when it became leader.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub leader_since: Option<Stamp>,
+    pub leader_since: Option<ServerTime>,
     /// True if the servers replicate in the system account.
     #[serde(skip_serializing_if = "is_default")]
     pub system_account: bool,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::Stamp;
+use super::ServerTime;
 use crate::kernel::Time;
 use crate::nats::Subject;
 use crate::nats::go_json::is_default;
@@ -36,7 +36,7 @@ pub struct TracingServer<'a> {
     /// The number of this trace event, counted per server from 1.
     pub seq: u64,
     /// The time of the report.
-    pub time: Stamp,
+    pub time: ServerTime,
 }
 
 /// The feature flags of nats-server 2.15.1, as they are without configuration.
@@ -89,7 +89,7 @@ pub struct TraceStep {
     /// The type: one of the constants below.
     pub r#type: &'static str,
     /// The time.
-    pub ts: Stamp,
+    pub ts: ServerTime,
     /// The kind of connection: a client (0), a server of the cluster (1) or of another one (4).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<u32>,

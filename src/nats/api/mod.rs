@@ -18,8 +18,8 @@ mod puback;
 pub mod request;
 pub mod response;
 mod source;
-mod stamp;
 mod stream_advisory;
+mod timestamp;
 mod transfer_advisory;
 
 use std::collections::BTreeMap;
@@ -27,11 +27,11 @@ use std::collections::BTreeMap;
 pub use super::go_json::{to_json, to_json_text};
 pub use api_audit::{ApiAudit, AuditedClient};
 pub use config::{ConsumerLimits, Placement, Republish, StreamConfig, limit};
-pub use consumer_advisory::{ConsumerAdvisory, Publisher};
+pub use consumer_advisory::{AdvisorySource, ConsumerAdvisory};
 pub use consumer_config::ConsumerConfig;
 pub use consumer_info::{
-    ConsumerBody, ConsumerInfo, ConsumerList, ConsumerNames, ConsumerPaused, ConsumerReset,
-    PriorityGroupState, SequenceInfo,
+    ConsumerInfo, ConsumerInfoResponse, ConsumerListResponse, ConsumerNamesResponse,
+    ConsumerPauseResponse, ConsumerResetResponse, PriorityGroupState, SequenceInfo,
 };
 pub use consumer_policy::{AckPolicy, ConsumerAction, DeliverPolicy, PriorityPolicy, ReplayPolicy};
 pub use consumer_request::{
@@ -47,13 +47,13 @@ pub use message_trace::{FeatureFlags, TraceEvent, TraceStep, TracedMessage, Trac
 pub use policy::{Compression, Discard, PersistMode, Retention, Storage};
 pub use puback::{FlowReply, PubAck};
 pub use request::{
-    CreateRequest, DirectGetRequest, ListRequest, MsgDeleteRequest, MsgGetRequest, PeerRequest,
-    PurgeRequest, RestoreRequest, SnapshotRequest, StepdownRequest, StreamInfoRequest,
+    DirectGetRequest, MsgDeleteRequest, MsgGetRequest, PeerRequest, PurgeRequest, RestoreRequest,
+    SnapshotRequest, StepdownRequest, StreamCreateRequest, StreamInfoRequest, StreamListRequest,
 };
 pub use response::Response;
 pub use source::{External, SourceConsumer, StreamSource, SubjectTransform};
-pub use stamp::{Moment, Stamp};
 pub use stream_advisory::StreamAdvisory;
+pub use timestamp::{ClientTime, ServerTime};
 pub use transfer_advisory::TransferAdvisory;
 
 /// The server's version, sent to clients and stored in metadata.

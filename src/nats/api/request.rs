@@ -6,7 +6,7 @@
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 
-use super::{ApiError, Moment, Placement, StreamConfig};
+use super::{ApiError, ClientTime, Placement, StreamConfig};
 use crate::nats::go_json::{self, is_default};
 
 impl From<go_json::Error> for ApiError {
@@ -18,7 +18,7 @@ impl From<go_json::Error> for ApiError {
 /// A request to create or update a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.StreamConfigRequest")]
-pub struct CreateRequest {
+pub struct StreamCreateRequest {
     /// The wanted configuration.
     #[serde(rename = "$embedded")]
     pub config: StreamConfig,
@@ -29,7 +29,7 @@ pub struct CreateRequest {
 /// A request to list streams or their names.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiStreamNamesRequest")]
-pub struct ListRequest {
+pub struct StreamListRequest {
     /// The number of streams to skip.
     #[serde(deserialize_with = "go_json::int")]
     pub offset: i64,
@@ -73,7 +73,7 @@ pub struct MsgGetRequest {
     /// The subject whose next message is read.
     pub next_by_subj: String,
     /// The time from which on to search.
-    pub start_time: Option<Moment>,
+    pub start_time: Option<ClientTime>,
     /// The maximum number of messages; only for direct gets.
     #[serde(deserialize_with = "go_json::int")]
     pub batch: i64,
@@ -85,7 +85,7 @@ pub struct MsgGetRequest {
     /// The last sequence that `multi_last` considers; only for direct gets.
     pub up_to_seq: u64,
     /// The time up to which `multi_last` considers messages; only for direct gets.
-    pub up_to_time: Option<Moment>,
+    pub up_to_time: Option<ClientTime>,
     /// True if headers are left out.
     pub no_hdr: bool,
 }
@@ -178,7 +178,7 @@ macro_rules! decoded {
 pub(super) use decoded;
 
 decoded! {
-    CreateRequest: strict, ListRequest: optional, StreamInfoRequest: optional,
+    StreamCreateRequest: strict, StreamListRequest: optional, StreamInfoRequest: optional,
     MsgGetRequest: required, MsgDeleteRequest: required, StepdownRequest: optional,
     SnapshotRequest: required, RestoreRequest: required,
 }
@@ -236,8 +236,8 @@ mod tests {
     #[test]
     fn bodies_that_need_not_be_there_may_be_anything() {
         assert_eq!(StreamInfoRequest::decode(b"}"), Ok(StreamInfoRequest::default()));
-        assert_eq!(ListRequest::decode(b"nonsense"), Ok(ListRequest::default()));
-        assert_eq!(ListRequest::decode(b"{\"offset\":-3}").map(|list| list.offset), Ok(-3));
+        assert_eq!(StreamListRequest::decode(b"nonsense"), Ok(StreamListRequest::default()));
+        assert_eq!(StreamListRequest::decode(b"{\"offset\":-3}").map(|list| list.offset), Ok(-3));
         assert_eq!(PurgeRequest::decode(b"{oops").unwrap_err().err_code, 10025);
         assert_eq!(PurgeRequest::decode(b"{\"seq\":5,\"keep\":1}"), Err(ApiError::BAD_REQUEST));
     }
@@ -259,18 +259,19 @@ mod tests {
     fn a_configuration_is_read_whole() {
         let body = br#"{"name":"S","subjects":["a"],"max_age":5,"storage":"memory","pedantic":true,
             "sources":[{"name":"A","opt_start_time":"2024-01-01T00:00:00Z"}],"metadata":{"k":"v"}}"#;
-        let request = CreateRequest::decode(body).unwrap();
+        let request = StreamCreateRequest::decode(body).unwrap();
         assert!(request.pedantic);
         assert_eq!(request.config.metadata.get("k").map(String::as_str), Some("v"));
         assert_eq!(request.config.sources[0].name, "A");
-        let error = CreateRequest::decode(b"{\"name\":\"A\",\"max_msgs\":\"many\"}").unwrap_err();
+        let error =
+            StreamCreateRequest::decode(b"{\"name\":\"A\",\"max_msgs\":\"many\"}").unwrap_err();
         assert_eq!(
             error.description,
             "invalid JSON: json: cannot unmarshal string into Go struct field \
              StreamConfigRequest.max_msgs of type int64"
         );
-        assert_eq!(CreateRequest::decode(b"{not json").unwrap_err().err_code, 10025);
-        let error = CreateRequest::decode(b"{\"compression\":\"zip\"}").unwrap_err();
+        assert_eq!(StreamCreateRequest::decode(b"{not json").unwrap_err().err_code, 10025);
+        let error = StreamCreateRequest::decode(b"{\"compression\":\"zip\"}").unwrap_err();
         assert_eq!(error.description, "invalid JSON: unknown compression algorithm");
     }
 }

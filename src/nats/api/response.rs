@@ -9,7 +9,7 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use super::{ApiError, Stamp, StreamConfig, StreamInfo, StreamState, to_json};
+use super::{ApiError, ServerTime, StreamConfig, StreamInfo, StreamState, to_json};
 use crate::nats::go_json::is_default;
 
 /// The maximum number of names in a response.
@@ -63,18 +63,18 @@ fn kind_of(kind: &str) -> Cow<'static, str> {
 
 /// A body without fields.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct Nothing {}
+pub struct EmptyResponse {}
 
 /// The response to a request that was carried out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Success {
+pub struct SuccessResponse {
     /// True if it was.
     #[serde(skip_serializing_if = "is_default")]
     pub success: bool,
 }
 
-impl Success {
+impl SuccessResponse {
     /// The response of success.
     pub const DONE: Self = Self { success: true };
 }
@@ -82,7 +82,7 @@ impl Success {
 /// The response to a purge.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Purged {
+pub struct StreamPurgeResponse {
     /// True if it was carried out.
     #[serde(skip_serializing_if = "is_default")]
     pub success: bool,
@@ -92,7 +92,7 @@ pub struct Purged {
 
 /// The response to a request to create a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct Created {
+pub struct StreamCreateResponse {
     /// The stream.
     #[serde(flatten)]
     pub info: Option<StreamInfo>,
@@ -103,7 +103,7 @@ pub struct Created {
 
 /// The response to a request to update a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct Updated {
+pub struct StreamUpdateResponse {
     /// The stream.
     #[serde(flatten)]
     pub info: Option<StreamInfo>,
@@ -111,7 +111,7 @@ pub struct Updated {
 
 /// The response to a request for a stream's info. The numbers are about its subjects, if requested.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct Info {
+pub struct StreamInfoResponse {
     /// The total number.
     pub total: u64,
     /// The number of those before the first one here.
@@ -126,7 +126,7 @@ pub struct Info {
 /// The response to a request for the names of streams.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Names {
+pub struct StreamNamesResponse {
     /// The total number.
     pub total: u64,
     /// The number of those before the first one here.
@@ -140,7 +140,7 @@ pub struct Names {
 /// The response to a request for a list of streams.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct List {
+pub struct StreamListResponse {
     /// The total number.
     pub total: u64,
     /// The number of those before the first one here.
@@ -160,7 +160,7 @@ pub struct List {
 /// The response to a request for a snapshot, which is sent after it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Snapshotted {
+pub struct SnapshotResponse {
     /// The stream's configuration.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub config: Option<Arc<StreamConfig>>,
@@ -172,7 +172,7 @@ pub struct Snapshotted {
 /// The response to a request to restore a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Restorable {
+pub struct RestoreResponse {
     /// The subject to which its chunks must be sent.
     pub deliver_subject: String,
 }
@@ -180,7 +180,7 @@ pub struct Restorable {
 /// The response to a request for a message.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Got {
+pub struct MsgGetResponse {
     /// The message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<RawMessage>,
@@ -201,16 +201,16 @@ pub struct RawMessage {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub data: Option<String>,
     /// The time when it was stored.
-    pub time: Stamp,
+    pub time: ServerTime,
 }
 
 /// Encodes bytes as the API does: in base64, left out if there are none.
-pub fn encoded(bytes: &[u8]) -> Option<String> {
+pub fn encode_base64(bytes: &[u8]) -> Option<String> {
     (!bytes.is_empty()).then(|| STANDARD.encode(bytes))
 }
 
-/// Decodes the bytes that [`encoded`] returned.
-pub fn decoded(text: &str) -> Option<Vec<u8>> {
+/// Decodes the bytes that [`encode_base64`] returned.
+pub fn decode_base64(text: &str) -> Option<Vec<u8>> {
     STANDARD.decode(text).ok()
 }
 
@@ -224,19 +224,19 @@ mod tests {
         let missing = || ApiError::STREAM_NOT_FOUND;
         let error = r#""error":{"code":404,"err_code":10059,"description":"stream not found"}"#;
         assert_eq!(
-            text(Response::<Info>::error("stream_info", missing()).to_json()),
+            text(Response::<StreamInfoResponse>::error("stream_info", missing()).to_json()),
             format!(
                 r#"{{"type":"io.nats.jetstream.api.v1.stream_info_response",{error},"total":0,"offset":0,"limit":0}}"#
             )
         );
         assert_eq!(
-            text(Response::<Purged>::error("stream_purge", missing()).to_json()),
+            text(Response::<StreamPurgeResponse>::error("stream_purge", missing()).to_json()),
             format!(
                 r#"{{"type":"io.nats.jetstream.api.v1.stream_purge_response",{error},"purged":0}}"#
             )
         );
         assert_eq!(
-            text(Response::<Created>::error("stream_create", missing()).to_json()),
+            text(Response::<StreamCreateResponse>::error("stream_create", missing()).to_json()),
             format!(r#"{{"type":"io.nats.jetstream.api.v1.stream_create_response",{error}}}"#)
         );
     }
@@ -245,7 +245,7 @@ mod tests {
     fn a_new_stream_is_written_as_the_server_does() {
         let config = StreamConfig::new("S", ["a.>"]);
         let info = StreamInfo { config: config.into(), ..StreamInfo::default() };
-        let body = Created { info: Some(info), did_create: true };
+        let body = StreamCreateResponse { info: Some(info), did_create: true };
         let bytes = Response::new("stream_create", body.clone()).to_json();
         assert_eq!(
             String::from_utf8(bytes.to_vec()).unwrap(),

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Moment;
+use super::ClientTime;
 use crate::nats::go_json::is_default;
 
 /// Rewrites the subjects that match `src` to `dest`.
@@ -55,7 +55,7 @@ pub struct StreamSource {
     pub opt_start_seq: u64,
     /// The time from which on messages are copied.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub opt_start_time: Option<Moment>,
+    pub opt_start_time: Option<ClientTime>,
     /// The subjects of the messages that are copied.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub filter_subject: String,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use serde::Serialize;
 
-use super::{PeerInfo, Stamp, to_json};
+use super::{PeerInfo, ServerTime, to_json};
 use crate::kernel::Time;
 
 /// An advisory about a stream, without the fields that all have in common.
@@ -43,7 +43,7 @@ pub enum StreamAdvisory {
 struct Event<'a> {
     r#type: &'static str,
     id: &'a str,
-    timestamp: Stamp,
+    timestamp: ServerTime,
     stream: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     action: Option<&'static str>,

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use serde::Serialize;
 
-use super::{AuditedClient, Stamp, StreamState, to_json};
+use super::{AuditedClient, ServerTime, StreamState, to_json};
 use crate::nats::go_json::is_default;
 
 /// An advisory about a snapshot or restore, without the fields that all have in common.
@@ -17,9 +17,9 @@ pub enum TransferAdvisory {
     /// A snapshot ended, complete or not.
     SnapshotDone {
         /// The time when it began.
-        start: Stamp,
+        start: ServerTime,
         /// The time when it ended.
-        end: Stamp,
+        end: ServerTime,
         /// The reason why it is not complete.
         error: Option<&'static str>,
     },
@@ -28,9 +28,9 @@ pub enum TransferAdvisory {
     /// A restore ended, successfully or not.
     RestoreDone {
         /// The time when it began.
-        start: Stamp,
+        start: ServerTime,
         /// The time when it ended.
-        end: Stamp,
+        end: ServerTime,
         /// The number of bytes received.
         bytes: u64,
     },
@@ -41,14 +41,14 @@ pub enum TransferAdvisory {
 struct Event<'a> {
     r#type: String,
     id: &'a str,
-    timestamp: Stamp,
+    timestamp: ServerTime,
     stream: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     state: Option<&'a StreamState>,
     #[serde(skip_serializing_if = "is_default")]
-    start: Stamp,
+    start: ServerTime,
     #[serde(skip_serializing_if = "is_default")]
-    end: Stamp,
+    end: ServerTime,
     #[serde(skip_serializing_if = "Option::is_none")]
     bytes: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -78,7 +78,7 @@ impl TransferAdvisory {
     pub fn to_json(
         &self,
         id: &str,
-        timestamp: Stamp,
+        timestamp: ServerTime,
         stream: &str,
         client: Option<AuditedClient<'_>>,
         domain: Option<&str>,

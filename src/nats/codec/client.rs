@@ -2,7 +2,7 @@
 
 use super::ProtocolError;
 use super::line::{
-    Input, Line, MAX_CONTROL_LINE, Pending, Verb, parse_size, split_arguments, text,
+    InputBuffer, Line, MAX_CONTROL_LINE, PendingMessage, Verb, parse_size, split_arguments, text,
 };
 use crate::nats::go_json;
 use crate::nats::protocol::{ClientOp, ConnectOptions};
@@ -40,18 +40,18 @@ const VERBS: [Verb<Op>; 10] = [
 /// After an error it ignores all further bytes: the server closes such a connection.
 #[derive(Debug, Clone)]
 pub struct ClientParser {
-    input: Input,
+    input: InputBuffer,
     max_payload: usize,
     /// True if the client's `CONNECT` negotiated headers.
     headers: bool,
-    pending: Option<Pending>,
+    pending: Option<PendingMessage>,
 }
 
 impl ClientParser {
     /// Creates a parser for a connection on which a message may have `max_payload` bytes of headers and
     /// payload together.
     pub fn new(max_payload: usize) -> Self {
-        Self { input: Input::default(), max_payload, headers: false, pending: None }
+        Self { input: InputBuffer::default(), max_payload, headers: false, pending: None }
     }
 
     /// Adds bytes that arrived.
@@ -118,7 +118,7 @@ impl ClientParser {
 }
 
 /// Parses `<subject> [reply] <size>`.
-fn publish(line: &[u8], max_payload: usize) -> Result<Pending, ProtocolError> {
+fn publish(line: &[u8], max_payload: usize) -> Result<PendingMessage, ProtocolError> {
     let (subject, reply, size) = match split_arguments::<3>(line) {
         Some(([subject, size, _], 2)) => (subject, None, size),
         Some(([subject, reply, size], 3)) => (subject, Some(reply), size),
@@ -128,11 +128,11 @@ fn publish(line: &[u8], max_payload: usize) -> Result<Pending, ProtocolError> {
     if size > max_payload {
         return Err(ProtocolError::MaxPayload);
     }
-    Ok(Pending { subject: text(subject), reply: reply.map(text), header_len: None, size })
+    Ok(PendingMessage { subject: text(subject), reply: reply.map(text), header_len: None, size })
 }
 
 /// Parses `<subject> [reply] <header size> <total size>`.
-fn publish_with_headers(line: &[u8], max_payload: usize) -> Result<Pending, ProtocolError> {
+fn publish_with_headers(line: &[u8], max_payload: usize) -> Result<PendingMessage, ProtocolError> {
     let (subject, reply, header_len, size) = match split_arguments::<4>(line) {
         Some(([subject, header_len, size, _], 3)) => (subject, None, header_len, size),
         Some(([subject, reply, header_len, size], 4)) => (subject, Some(reply), header_len, size),
@@ -152,7 +152,7 @@ fn publish_with_headers(line: &[u8], max_payload: usize) -> Result<Pending, Prot
         return Err(ProtocolError::MaxPayload);
     }
     let header_len = Some(header_len);
-    Ok(Pending { subject: text(subject), reply: reply.map(text), header_len, size })
+    Ok(PendingMessage { subject: text(subject), reply: reply.map(text), header_len, size })
 }
 
 /// Parses `<subject> [queue] <sid>`.

@@ -25,7 +25,7 @@ pub(super) struct Verb<Op> {
 
 /// Bytes that arrived and were not parsed yet.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Input {
+pub(super) struct InputBuffer {
     bytes: BytesMut,
     /// The number of bytes at the start that are known to have no line break.
     scanned: usize,
@@ -41,7 +41,7 @@ pub(super) struct Line<Op> {
     pub(super) arguments: Bytes,
 }
 
-impl Input {
+impl InputBuffer {
     pub(super) fn feed(&mut self, bytes: &[u8]) {
         if !self.ended {
             self.bytes.extend_from_slice(bytes);
@@ -125,7 +125,7 @@ impl Input {
 
 /// A message whose control line has arrived, but not its payload.
 #[derive(Debug, Clone)]
-pub(super) struct Pending {
+pub(super) struct PendingMessage {
     pub(super) subject: Subject,
     pub(super) reply: Option<Subject>,
     /// The length of the headers, if there are any.
@@ -134,7 +134,7 @@ pub(super) struct Pending {
     pub(super) size: usize,
 }
 
-impl Pending {
+impl PendingMessage {
     /// Returns the message with its payload.
     pub(super) fn message(self, mut body: Bytes) -> Message {
         // NATS's client for JavaScript sends 0 if there are none.

@@ -1,7 +1,7 @@
 //! Parses the bytes of a server as a client library does.
 
 use super::ProtocolError;
-use super::line::{Input, Line, Pending, Verb, parse_size, split_arguments, text};
+use super::line::{InputBuffer, Line, PendingMessage, Verb, parse_size, split_arguments, text};
 use crate::nats::protocol::{ServerOp, Sid};
 
 /// The maximum length of a line. `INFO` of a large cluster is long, but not longer than this.
@@ -31,8 +31,8 @@ const VERBS: [Verb<Op>; 7] = [
 /// A parser of a server's bytes. After an error it ignores all further bytes.
 #[derive(Debug, Clone, Default)]
 pub struct ServerParser {
-    input: Input,
-    pending: Option<(Sid, Pending)>,
+    input: InputBuffer,
+    pending: Option<(Sid, PendingMessage)>,
 }
 
 impl ServerParser {
@@ -74,7 +74,7 @@ impl ServerParser {
 enum Read {
     Op(ServerOp),
     /// A message whose payload must follow.
-    Message(Sid, Pending),
+    Message(Sid, PendingMessage),
 }
 
 fn operation(line: &Line<Op>) -> Result<Read, ProtocolError> {
@@ -106,7 +106,7 @@ fn message(line: &[u8]) -> Result<Read, ProtocolError> {
     };
     let size = parse_size(size).ok_or(ProtocolError::BadArguments("MSG with a bad size"))?;
     let (subject, reply) = (text(subject), reply.map(text));
-    Ok(Read::Message(text(sid), Pending { subject, reply, header_len: None, size }))
+    Ok(Read::Message(text(sid), PendingMessage { subject, reply, header_len: None, size }))
 }
 
 /// Parses `<subject> <sid> [reply] <header size> <total size>`.
@@ -126,5 +126,5 @@ fn message_with_headers(line: &[u8]) -> Result<Read, ProtocolError> {
         _ => return Err(ProtocolError::BadArguments("HMSG with a bad size")),
     };
     let (subject, reply) = (text(subject), reply.map(text));
-    Ok(Read::Message(text(sid), Pending { subject, reply, header_len, size }))
+    Ok(Read::Message(text(sid), PendingMessage { subject, reply, header_len, size }))
 }

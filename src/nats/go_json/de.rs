@@ -357,10 +357,10 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::nats::api::{CreateRequest, StreamConfig};
+    use crate::nats::api::{StreamConfig, StreamCreateRequest};
 
     fn read(body: &[u8]) -> Result<StreamConfig> {
-        from_slice_strict(body).map(|request: CreateRequest| request.config)
+        from_slice_strict(body).map(|request: StreamCreateRequest| request.config)
     }
 
     #[test]

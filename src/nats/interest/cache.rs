@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::Interested;
+use super::Subscribers;
 use crate::nats::Subject;
 
 /// The number of cached results from which on the table does not grow any more.
@@ -27,7 +27,7 @@ pub(super) struct Cache<T> {
 struct Entry<T> {
     generation: u64,
     subject: Subject,
-    answer: Arc<Interested<T>>,
+    answer: Arc<Subscribers<T>>,
 }
 
 impl<T> Default for Cache<T> {
@@ -61,7 +61,7 @@ impl<T> Cache<T> {
     }
 
     /// Returns the cached result for a subject with this hash.
-    pub(super) fn get(&self, hash: usize, subject: &str) -> Option<&Arc<Interested<T>>> {
+    pub(super) fn get(&self, hash: usize, subject: &str) -> Option<&Arc<Subscribers<T>>> {
         let mask = self.slots.len().checked_sub(1)?;
         probes(hash, mask)
             .filter_map(|slot| self.slots.get(slot)?.as_ref())
@@ -70,7 +70,7 @@ impl<T> Cache<T> {
     }
 
     /// Caches a result that [`get`](Self::get) did not find.
-    pub(super) fn put(&mut self, hash: usize, subject: &Subject, answer: &Arc<Interested<T>>) {
+    pub(super) fn put(&mut self, hash: usize, subject: &Subject, answer: &Arc<Subscribers<T>>) {
         if self.used * 2 >= self.slots.len() && self.used < MAX_ANSWERS {
             self.grow();
         }

@@ -19,14 +19,14 @@ use super::subject::{has_empty_token, is_valid_pattern, tokens};
 
 /// The subscribers that match a subject.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Interested<T> {
+pub struct Subscribers<T> {
     /// Subscribers that each get the message. Sorted; a value is listed once per subscription.
     pub plain: Vec<T>,
     /// Queue groups of which one member each gets the message. Sorted by name, members sorted.
     pub queues: Vec<(Subject, Vec<T>)>,
 }
 
-impl<T> Interested<T> {
+impl<T> Subscribers<T> {
     /// Returns whether there are no subscribers.
     pub const fn is_empty(&self) -> bool {
         self.plain.is_empty() && self.queues.is_empty()
@@ -113,7 +113,7 @@ impl<T: Clone + Ord> Interest<T> {
 
     /// Returns the subscribers for a message on this subject, which is taken literally. Caches the result
     /// until a subscription changes.
-    pub fn matches(&mut self, subject: &Subject) -> Arc<Interested<T>> {
+    pub fn matches(&mut self, subject: &Subject) -> Arc<Subscribers<T>> {
         let hash = Cache::<T>::hash(subject);
         if let Some(answer) = self.cache.get(hash, subject) {
             return Arc::clone(answer);
@@ -124,7 +124,7 @@ impl<T: Clone + Ord> Interest<T> {
     }
 
     /// Returns the subscribers for a message on this subject, without using the cache.
-    pub fn look_up(&self, subject: &str) -> Interested<T> {
+    pub fn look_up(&self, subject: &str) -> Subscribers<T> {
         let mut plain = Vec::new();
         let mut queues: BTreeMap<&Subject, Vec<T>> = BTreeMap::new();
         if !has_empty_token(subject) {
@@ -140,7 +140,7 @@ impl<T: Clone + Ord> Interest<T> {
         let mut queues: Vec<_> =
             queues.into_iter().map(|(queue, members)| (Arc::clone(queue), members)).collect();
         queues.iter_mut().for_each(|(_, members)| members.sort());
-        Interested { plain, queues }
+        Subscribers { plain, queues }
     }
 
     /// Returns whether anybody subscribes to this subject, by any pattern.

@@ -41,7 +41,7 @@ fn subject() -> impl Strategy<Value = String> {
 }
 
 /// Returns the matches in the list; the index must return the same.
-fn listed(list: &[Entry], subject: &str) -> Interested<u32> {
+fn listed(list: &[Entry], subject: &str) -> Subscribers<u32> {
     let of = |queue: Option<&str>| {
         let mut values: Vec<u32> = list
             .iter()
@@ -53,7 +53,7 @@ fn listed(list: &[Entry], subject: &str) -> Interested<u32> {
     };
     let queues = ["q", "r"].map(|queue| (Subject::from(queue), of(Some(queue))));
     let queues = queues.into_iter().filter(|(_, members)| !members.is_empty()).collect();
-    Interested { plain: of(None), queues }
+    Subscribers { plain: of(None), queues }
 }
 
 proptest! {
@@ -124,7 +124,7 @@ fn a_queue_group_is_one_group_across_patterns() {
     index.insert("a.>", Some("q"), 1);
     index.insert("a.b", None, 3);
     let answer = index.matches(&"a.b".into());
-    assert_eq!(*answer, Interested { plain: vec![3], queues: vec![("q".into(), vec![1, 2])] });
+    assert_eq!(*answer, Subscribers { plain: vec![3], queues: vec![("q".into(), vec![1, 2])] });
 }
 
 #[test]

@@ -12,7 +12,7 @@ pub enum TransformError {
     #[error("invalid mapping destination: {fault}{}{token}", if token.is_empty() { "" } else { " in " })]
     Destination {
         /// The error.
-        fault: DestinationFault,
+        fault: DestinationError,
         /// The token, with the index if the error is about one.
         token: String,
     },
@@ -20,7 +20,7 @@ pub enum TransformError {
 
 /// An error in a token of a destination.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
-pub enum DestinationFault {
+pub enum DestinationError {
     /// It is empty, has white space, or follows a `>`.
     #[error("invalid transform")]
     Invalid,
@@ -42,15 +42,15 @@ pub enum DestinationFault {
 }
 
 impl TransformError {
-    pub(super) fn of(fault: DestinationFault, token: &str) -> Self {
+    pub(super) fn of(fault: DestinationError, token: &str) -> Self {
         Self::Destination { fault, token: token.to_owned() }
     }
 
     pub(super) fn invalid(token: &str) -> Self {
-        Self::of(DestinationFault::Invalid, token)
+        Self::of(DestinationError::Invalid, token)
     }
 
     pub(super) const fn index_out_of_range(token: String) -> Self {
-        Self::Destination { fault: DestinationFault::IndexOutOfRange, token }
+        Self::Destination { fault: DestinationError::IndexOutOfRange, token }
     }
 }

@@ -1,6 +1,6 @@
 //! The functions of a transform's destination: parsing and applying them.
 
-use super::error::{DestinationFault as Fault, TransformError};
+use super::error::{DestinationError as Fault, TransformError};
 use crate::kernel::Rng;
 
 /// A function of the subject's tokens.

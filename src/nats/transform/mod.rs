@@ -11,7 +11,7 @@ mod tests;
 
 use std::fmt::Write as _;
 
-pub use error::{DestinationFault, TransformError};
+pub use error::{DestinationError, TransformError};
 
 use self::function::{Function, Token};
 use super::subject::{is_valid_subject, matches, tokens};
@@ -48,8 +48,8 @@ impl Transform {
         let mut parts = Vec::new();
         if !destination.is_empty() {
             check_tokens(destination)?;
-            let shape = Shape::of(source).ok_or(TransformError::InvalidSubject)?;
-            let wanted = Shape::of(destination).ok_or(TransformError::InvalidSubject)?;
+            let shape = Wildcards::of(source).ok_or(TransformError::InvalidSubject)?;
+            let wanted = Wildcards::of(destination).ok_or(TransformError::InvalidSubject)?;
             if !wanted.wildcards.is_empty() || shape.rest.is_some() != wanted.rest.is_some() {
                 return Err(TransformError::InvalidSubject);
             }
@@ -128,14 +128,14 @@ fn check_tokens(destination: &str) -> Result<(), TransformError> {
 }
 
 /// The positions of a pattern's wildcards.
-struct Shape {
+struct Wildcards {
     /// The positions of the `*` tokens.
     wildcards: Vec<usize>,
     /// The position of the `>` token.
     rest: Option<usize>,
 }
 
-impl Shape {
+impl Wildcards {
     /// Returns the wildcards of a pattern; `None` if a token is empty or `>` is not the last.
     fn of(pattern: &str) -> Option<Self> {
         let mut shape = Self { wildcards: Vec::new(), rest: None };

@@ -9,7 +9,7 @@ use crate::jetstream::consumer::{
 use crate::kernel::{ProcId, Rng};
 use crate::nats::api::response::NAMES_LIMIT;
 use crate::nats::api::{
-    ApiError, ConsumerConfig, ConsumerCreateRequest, ConsumerListRequest, ConsumerNames,
+    ApiError, ConsumerConfig, ConsumerCreateRequest, ConsumerListRequest, ConsumerNamesResponse,
     PauseRequest, UnpinRequest,
 };
 use crate::server::answer::page;
@@ -88,7 +88,7 @@ impl Call<'_> {
         let names: Vec<String> = names.map(ToString::to_string).collect();
         let total = names.len() as u64;
         let (consumers, offset) = page(names, request.offset, NAMES_LIMIT);
-        let names = ConsumerNames { total, offset, limit: NAMES_LIMIT, consumers };
+        let names = ConsumerNamesResponse { total, offset, limit: NAMES_LIMIT, consumers };
         Ok(vec![self.answer(names)])
     }
 

@@ -11,10 +11,11 @@ use crate::jetstream::api::{ConsumerCall, Endpoint};
 use crate::jetstream::consumer::SavedConsumer;
 use crate::kernel::{ProcId, Time};
 use crate::nats::Message;
-use crate::nats::api::response::{LIST_LIMIT, List};
+use crate::nats::api::response::{LIST_LIMIT, StreamListResponse};
 use crate::nats::api::{
-    API_LEVEL, AccountInfo, ApiError, ApiStats, ConsumerInfo, ConsumerList, ConsumerListRequest,
-    ListRequest, SnapshotRequest, Storage, StreamInfo, limit, remove_version, to_json,
+    API_LEVEL, AccountInfo, ApiError, ApiStats, ConsumerInfo, ConsumerListRequest,
+    ConsumerListResponse, SnapshotRequest, Storage, StreamInfo, StreamListRequest, limit,
+    remove_version, to_json,
 };
 use crate::nats::subject::is_valid_subject;
 use crate::server::Timer;
@@ -55,7 +56,7 @@ impl Call<'_> {
     }
 
     pub(super) fn stream_list(&self) -> Result<Outcome> {
-        let request = ListRequest::decode(self.body)?;
+        let request = StreamListRequest::decode(self.body)?;
         let names = self.cluster.assignments.names_matching(&request.subject);
         let total = names.len() as u64;
         let (page, offset) = page(names, request.offset, LIST_LIMIT);
@@ -243,7 +244,14 @@ impl Gather {
                     info
                 });
                 let (streams, limit) = (Some(streams.collect()), LIST_LIMIT);
-                let list = List { total, offset, limit, streams, missing, ..List::default() };
+                let list = StreamListResponse {
+                    total,
+                    offset,
+                    limit,
+                    streams,
+                    missing,
+                    ..StreamListResponse::default()
+                };
                 answer(Endpoint::StreamList, list)
             }
             GatherKind::Consumers(stream, total, offset) => {
@@ -254,8 +262,9 @@ impl Gather {
                     info
                 });
                 let (consumers, limit, rest) =
-                    (consumers.collect(), LIST_LIMIT, ConsumerList::default());
-                let list = ConsumerList { total, offset, limit, consumers, missing, ..rest };
+                    (consumers.collect(), LIST_LIMIT, ConsumerListResponse::default());
+                let list =
+                    ConsumerListResponse { total, offset, limit, consumers, missing, ..rest };
                 answer(Endpoint::Consumer { stream: &stream, call: ConsumerCall::List }, list)
             }
             GatherKind::Snapshot(stream, _) => {

@@ -7,10 +7,13 @@ use crate::jetstream::stream::{
     StreamCommand, check_consumer_limits, check_filters, check_update, normalise,
 };
 use crate::kernel::Rng;
-use crate::nats::api::response::{Created, Got, NAMES_LIMIT, Names, RawMessage, Success, encoded};
+use crate::nats::api::response::{
+    MsgGetResponse, NAMES_LIMIT, RawMessage, StreamCreateResponse, StreamNamesResponse,
+    SuccessResponse, encode_base64,
+};
 use crate::nats::api::{
-    ApiError, CreateRequest, ListRequest, MsgDeleteRequest, MsgGetRequest, PurgeRequest,
-    RestoreRequest, StepdownRequest, StreamConfig, StreamInfo, StreamInfoRequest,
+    ApiError, MsgDeleteRequest, MsgGetRequest, PurgeRequest, RestoreRequest, StepdownRequest,
+    StreamConfig, StreamCreateRequest, StreamInfo, StreamInfoRequest, StreamListRequest,
 };
 use crate::server::answer::page;
 use crate::server::cluster::Placement;
@@ -23,14 +26,14 @@ use super::{Call, Outcome, Result};
 impl Call<'_> {
     /// Answers that the request was executed.
     pub(super) fn done(&self) -> Effect {
-        self.answer(Success::DONE)
+        self.answer(SuccessResponse::DONE)
     }
 
     fn change(&self, name: &str, command: StreamCommand) -> Effect {
         Effect::ChangeStream(name.into(), command, self.requester.clone())
     }
 
-    fn normalised(&self, request: CreateRequest) -> Result<StreamConfig> {
+    fn normalised(&self, request: StreamCreateRequest) -> Result<StreamConfig> {
         let assignments = &self.cluster.assignments;
         let known = |name: &str| assignments.get(name).map(|known| Arc::clone(&known.config));
         let limits = self.cluster.limits_for(&request.config.name);
@@ -38,7 +41,7 @@ impl Call<'_> {
     }
 
     pub(super) fn create_stream(&self, rng: &mut Rng, name: &str) -> Result {
-        let request = CreateRequest::decode(self.body)?;
+        let request = StreamCreateRequest::decode(self.body)?;
         if request.config.name != name {
             return Err(ApiError::STREAM_MISMATCH);
         }
@@ -91,11 +94,11 @@ impl Call<'_> {
                 (info, false)
             }
         };
-        vec![self.answer(Created { info: Some(info), did_create })]
+        vec![self.answer(StreamCreateResponse { info: Some(info), did_create })]
     }
 
     pub(super) fn update_stream(&self, rng: &mut Rng, name: &str) -> Result {
-        let request = CreateRequest::decode(self.body)?;
+        let request = StreamCreateRequest::decode(self.body)?;
         let wanted = request.config.name.clone();
         let config = self.normalised(request)?;
         if wanted != name {
@@ -144,12 +147,12 @@ impl Call<'_> {
     }
 
     pub(super) fn stream_names(&self) -> Result {
-        let request = ListRequest::decode(self.body)?;
+        let request = StreamListRequest::decode(self.body)?;
         let names = self.cluster.assignments.names_matching(&request.subject);
         let total = names.len() as u64;
         let (page, offset) = page(names, request.offset, NAMES_LIMIT);
         let streams = (!page.is_empty()).then(|| page.iter().map(ToString::to_string).collect());
-        let names = Names { total, offset, limit: NAMES_LIMIT, streams };
+        let names = StreamNamesResponse { total, offset, limit: NAMES_LIMIT, streams };
         Ok(vec![self.answer(names)])
     }
 
@@ -178,11 +181,11 @@ impl Call<'_> {
         let message = RawMessage {
             subject: subject.to_string(),
             seq: *seq,
-            hdrs: hdrs.and_then(|headers| encoded(headers.block())),
-            data: encoded(payload),
+            hdrs: hdrs.and_then(|headers| encode_base64(headers.block())),
+            data: encode_base64(payload),
             time: (*at).into(),
         };
-        Ok(vec![self.answer(Got { message: Some(message) })])
+        Ok(vec![self.answer(MsgGetResponse { message: Some(message) })])
     }
 
     pub(super) fn delete_message(&self, name: &str) -> Result {
@@ -215,7 +218,7 @@ impl Call<'_> {
     /// Prepares to receive a stream.
     pub(super) fn receive_stream(&self, name: &str) -> Result<Outcome> {
         let RestoreRequest { config, .. } = RestoreRequest::decode(self.body)?;
-        let mut request = CreateRequest { config, pedantic: false };
+        let mut request = StreamCreateRequest { config, pedantic: false };
         if request.config.name.is_empty() {
             name.clone_into(&mut request.config.name);
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::{Map, Value};
 
 use crate::kernel::{ProcId, Time};
-use crate::nats::api::{ClusterInfo, PeerInfo, Stamp, StreamAlternate, StreamConfig};
+use crate::nats::api::{ClusterInfo, PeerInfo, ServerTime, StreamAlternate, StreamConfig};
 use crate::nats::hash8;
 use crate::server::raft_member::{GroupRaft, Member};
 
@@ -118,7 +118,7 @@ impl Cluster {
         };
         let text = |text: &str| Value::String(text.to_owned());
         let mut info = object(&[
-            ("created", text(&Stamp::from(desired.created).text())),
+            ("created", text(&ServerTime::from(desired.created).text())),
             ("name", text(&self.config.cluster)),
         ]);
         let peers = desired.peers.iter().map(|peer| {

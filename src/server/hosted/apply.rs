@@ -12,7 +12,7 @@ use crate::jetstream::stream::{
     StreamCommand, is_fast,
 };
 use crate::kernel::{Rng, Time};
-use crate::nats::api::response::{Purged, Success};
+use crate::nats::api::response::{StreamPurgeResponse, SuccessResponse};
 use crate::nats::api::{ApiError, PubAck, StreamAdvisory};
 use crate::nats::{Message, Subject};
 use crate::server::answer::{answer, refusal};
@@ -179,7 +179,7 @@ impl HostedStream {
                 if let Some(requester) = requester {
                     let endpoint = Endpoint::MsgDelete(&self.name);
                     let answer = match error {
-                        None => answer(endpoint, Success::DONE),
+                        None => answer(endpoint, SuccessResponse::DONE),
                         Some(error) => refusal(endpoint, error),
                     };
                     effects.push(Effect::Respond(requester, answer));
@@ -192,7 +192,7 @@ impl HostedStream {
                     effects.push(self.notify(StoreEvent::Purged(purge.filter.clone())));
                 }
                 if let Some(requester) = requester {
-                    let purged = Purged { success: true, purged };
+                    let purged = StreamPurgeResponse { success: true, purged };
                     let answer = answer(Endpoint::StreamPurge(&self.name), purged);
                     effects.push(Effect::Respond(requester, answer));
                 }

@@ -7,10 +7,10 @@ use crate::jetstream::consumer::{Consumer, ConsumerContext, Output};
 use crate::jetstream::cow::CowMap;
 use crate::jetstream::stream::Stream;
 use crate::kernel::{EventId, Rng, Time};
-use crate::nats::api::response::{Response, Success};
+use crate::nats::api::response::{Response, SuccessResponse};
 use crate::nats::api::{
-    ConsumerAdvisory, ConsumerBody, ConsumerConfig, ConsumerInfo, ConsumerReset, ResetRequest,
-    Storage,
+    ConsumerAdvisory, ConsumerConfig, ConsumerInfo, ConsumerInfoResponse, ConsumerResetResponse,
+    ResetRequest, Storage,
 };
 use crate::nats::{Message, Subject};
 use crate::server::answer::{Answer, answer, refusal};
@@ -190,7 +190,8 @@ impl HostedConsumer {
         let call = ConsumerCall::Create { name: Some(&name), filter: None };
         let endpoint = Endpoint::Consumer { stream: &stream, call };
         let headers = cluster.identity_of(&stream, &info.config);
-        let answer = Answer { headers, ..answer(endpoint, ConsumerBody { info: Some(info) }) };
+        let answer =
+            Answer { headers, ..answer(endpoint, ConsumerInfoResponse { info: Some(info) }) };
         Effect::Respond(requester.clone(), answer)
     }
 }
@@ -266,7 +267,7 @@ impl LocalConsumer<'_> {
         let id = self.hosted.id();
         let endpoint = Endpoint::Consumer { stream: &id.0, call: ConsumerCall::Unpin(&id.1) };
         let answer = match unpinned {
-            Ok(()) => answer(endpoint, Success::default()),
+            Ok(()) => answer(endpoint, SuccessResponse::default()),
             Err(error) => refusal(endpoint, error),
         };
         effects.push(Effect::Outputs(id, out));
@@ -290,7 +291,7 @@ impl LocalConsumer<'_> {
             false => ConsumerCall::Info(&id.1),
         };
         let endpoint = Endpoint::Consumer { stream: &id.0, call };
-        let answer = answer(endpoint, ConsumerBody { info: Some(info) });
+        let answer = answer(endpoint, ConsumerInfoResponse { info: Some(info) });
         effects.push(Effect::Outputs(id, out));
         effects.push(Effect::Respond(requester, answer));
     }
@@ -357,7 +358,8 @@ impl LocalConsumer<'_> {
         });
         effects.push(Effect::Outputs(self.hosted.id(), out));
         if let (Err(error), Some(reply)) = (done, reply) {
-            let answer = Response::<ConsumerReset>::error("consumer_reset", error).to_json();
+            let answer =
+                Response::<ConsumerResetResponse>::error("consumer_reset", error).to_json();
             effects.push(Effect::Publish(Message::new(Arc::clone(reply), answer)));
         }
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::consumer::with_server;
 use crate::kernel::Time;
-use crate::nats::api::response::{Info, SUBJECTS_LIMIT};
+use crate::nats::api::response::{SUBJECTS_LIMIT, StreamInfoResponse};
 use crate::nats::api::{ConsumerInfo, StreamInfo, StreamInfoRequest, StreamState, add_version};
 use crate::server::answer::{Answer, answer, page};
 use crate::server::cluster::Cluster;
@@ -54,7 +54,7 @@ impl HostedStream {
         let mut info = self.info(now, cluster);
         info.alternates = cluster.alternates(&self.name);
         let store = self.stream.store();
-        let mut body = Info::default();
+        let mut body = StreamInfoResponse::default();
         if request.deleted_details {
             info.state.deleted = store.deleted();
         }

@@ -6,7 +6,7 @@ use crate::jetstream::api::Endpoint;
 use crate::jetstream::stream::Leader;
 use crate::kernel::Time;
 use crate::nats::Subject;
-use crate::nats::api::response::Updated;
+use crate::nats::api::response::StreamUpdateResponse;
 use crate::nats::api::{StreamAdvisory, StreamConfig};
 use crate::server::answer::answer;
 use crate::server::cluster::{Cluster, without_status};
@@ -110,7 +110,8 @@ impl LedStream<'_> {
         let mut info = self.info(now, cluster);
         let clustered = cluster.config.is_clustered();
         info.cluster = info.cluster.filter(|_| clustered).map(without_status);
-        let answer = answer(Endpoint::StreamUpdate(&self.name), Updated { info: Some(info) });
+        let answer =
+            answer(Endpoint::StreamUpdate(&self.name), StreamUpdateResponse { info: Some(info) });
         effects.push(Effect::Respond(requester.clone(), answer));
     }
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{ConnId, ProcId, Rng, Time};
-use crate::nats::interest::Interested;
+use crate::nats::interest::Subscribers;
 use crate::nats::{Message, Subject};
 use crate::server::{Account, Note, RouteOp};
 
@@ -64,7 +64,7 @@ pub(crate) struct Routing<'a> {
     /// The queue groups of which one member gets it, and whether plain subscriptions do, if another server
     /// has chosen them.
     chosen: Option<(&'a [Subject], bool)>,
-    interested: Arc<Interested<Target>>,
+    interested: Arc<Subscribers<Target>>,
     /// The numbers of plain subscriptions and queue groups that were looked at.
     seen: (usize, usize),
     /// The leaf connections that do not carry the subject.
@@ -211,7 +211,7 @@ impl Router {
         &self,
         cx: &mut Context<'_>,
         wall: Time,
-        interested: &Interested<Target>,
+        interested: &Subscribers<Target>,
         subject: &Subject,
         origin: Origin<'_>,
         trace: &mut Traced,

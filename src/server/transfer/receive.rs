@@ -10,7 +10,7 @@ use crate::jetstream::api::Endpoint;
 use crate::jetstream::backup::{Backup, BackupError};
 use crate::jetstream::consumer::{Admission, AdmissionContext, admit};
 use crate::kernel::{ConnId, Time, TimerId};
-use crate::nats::api::response::Restorable;
+use crate::nats::api::response::RestoreResponse;
 use crate::nats::api::{
     ApiError, ConsumerConfig, ConsumerCreateRequest, StreamConfig, TransferAdvisory,
 };
@@ -50,7 +50,7 @@ impl Transfers {
         let (chunks, bytes, began) = (Vec::new(), 0, server.cx.now());
         let receiving = Receiving { config, chunks, bytes, began, asker, timer };
         self.receivings.insert(Arc::clone(&key), receiving);
-        let body = Restorable { deliver_subject: key.to_string() };
+        let body = RestoreResponse { deliver_subject: key.to_string() };
         let answer = answer(Endpoint::StreamRestore(&name), body);
         let target = Target::Transfer(Arc::clone(&key));
         server.effects.push(Effect::AdviseTransfer(name, asker, TransferAdvisory::RestoreBegun));

@@ -9,7 +9,7 @@ use crate::jetstream::api::Endpoint;
 use crate::jetstream::backup::Backup;
 use crate::jetstream::consumer::SavedConsumer;
 use crate::kernel::{ConnId, Span, Time, TimerId};
-use crate::nats::api::response::Snapshotted;
+use crate::nats::api::response::SnapshotResponse;
 use crate::nats::api::{SnapshotRequest, TransferAdvisory, remove_version};
 use crate::nats::{Headers, Message, Subject};
 use crate::server::Timer;
@@ -113,7 +113,7 @@ impl Transfers {
             busy: true,
             timer: server.cx.set_timer(INTEREST, Timer::Transfer(Arc::clone(&key))),
         };
-        let body = Snapshotted { config: Some(info.config), state: Some(info.state) };
+        let body = SnapshotResponse { config: Some(info.config), state: Some(info.state) };
         let answer = answer(Endpoint::StreamSnapshot(&stream), body);
         self.sendings.insert(Arc::clone(&key), sending);
         let begun = TransferAdvisory::SnapshotBegun { state };

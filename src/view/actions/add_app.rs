@@ -51,7 +51,7 @@ mod tests {
             let text = serde_json::to_string(&spec).unwrap();
             assert!(text.contains(said), "{text}");
             assert_eq!(spec.name, format!("{kind}-1"));
-            world.give(&crate::world::Input::AddClient(spec)).expect("possible");
+            world.try_apply_input(&crate::world::Input::AddClient(spec)).expect("possible");
         }
         let second = new_app(&world, "worker", None).expect("a worker");
         assert_eq!(second.name, "worker-2");

@@ -9,7 +9,7 @@ use crate::client::Unanswered;
 use crate::client::kv::Operation;
 use crate::console::form::filled;
 use crate::console::{domain, literal, origin};
-use crate::world::bucket::{Kind, Object, ObjectStore, Place, Revision};
+use crate::world::bucket::{BucketKind, Object, ObjectStore, Revision, SubjectKind};
 use crate::world::{StreamView, World};
 
 use super::add_app::{cluster_of, stream_of};
@@ -55,7 +55,7 @@ impl<'a> Selection<'a> {
         }
         let name = match (hole, self.entity) {
             ("stream", _) => stream_of(self.entity)?,
-            ("bucket" | "store", _) => Kind::of_name(stream_of(self.entity)?)?.name(),
+            ("bucket" | "store", _) => BucketKind::of_name(stream_of(self.entity)?)?.name(),
             ("consumer", Entity::Consumer { name, .. }) => name,
             ("app", Entity::App(process)) | ("server", Entity::Server(process)) => {
                 self.world.name(*process)
@@ -79,7 +79,7 @@ impl<'a> Selection<'a> {
             "copy" => {
                 let stream = stream_of(self.entity)?;
                 let plain = || format!("{stream}-COPY");
-                let copy = Kind::of_name(stream).map(|kind| format!("{}-copy", kind.name()));
+                let copy = BucketKind::of_name(stream).map(|kind| format!("{}-copy", kind.name()));
                 self.free(&copy.unwrap_or_else(plain))
             }
             "seq" => match self.entity {
@@ -87,8 +87,8 @@ impl<'a> Selection<'a> {
                 _ => return None,
             },
             "old" => self.older()?.to_string(),
-            "key" => match (self.entity, Place::of(&self.subject()?)?) {
-                (Entity::Message { .. }, Place::Key { key, .. }) => key.to_owned(),
+            "key" => match (self.entity, SubjectKind::of(&self.subject()?)?) {
+                (Entity::Message { .. }, SubjectKind::Key { key, .. }) => key.to_owned(),
                 _ => return None,
             },
             "object" => self.object()?.name,
@@ -238,7 +238,9 @@ impl<'a> Selection<'a> {
         let is_taken = |name: &str| {
             let streams = self.world.streams();
             let own = |stream: &str| {
-                Kind::of_name(stream).map_or(stream, Kind::name).eq_ignore_ascii_case(name)
+                BucketKind::of_name(stream)
+                    .map_or(stream, BucketKind::name)
+                    .eq_ignore_ascii_case(name)
             };
             streams.iter().any(|view| own(view.name))
                 || self.world.consumers().iter().any(|view| **view.name == *name)
@@ -266,7 +268,7 @@ impl<'a> Selection<'a> {
         let is_other = |view: &StreamView<'_>| {
             let sources = view.config().into_iter().flat_map(|c| c.mirror.iter().chain(&c.sources));
             let mut origins = sources.map(|source| &*source.name).chain([&**view.name]);
-            Kind::of_name(view.name).is_none() && origins.all(|name| Some(name) != own)
+            BucketKind::of_name(view.name).is_none() && origins.all(|name| Some(name) != own)
         };
         let plain = self.world.streams().into_iter().find(is_other)?;
         Some(origin(self.world, plain.cluster, plain.name))

@@ -2,7 +2,7 @@
 //! the current one among them.
 
 use crate::kernel::Span;
-use crate::world::faults::{Amount, FAULTS};
+use crate::world::faults::{FAULTS, ValueKind};
 use crate::world::{Fault, FaultKind, Input, World};
 
 use crate::view::base::entity::Entity;
@@ -14,7 +14,7 @@ pub(crate) fn levels(world: &World, entity: &Entity) -> Vec<FaultLevels> {
     let Entity::Server(id) = entity else { return Vec::new() };
     let Some(server) = world.server(*id) else { return Vec::new() };
     let dial = |kind: &'static FaultKind| {
-        let dial = kind.amount.dial()?;
+        let dial = kind.value_kind.levels()?;
         let choices = choices(world, kind, world.name(*id), dial.steps, kind.on(server));
         Some(FaultLevels { name: dial.label, kind: ActionKind::Fault(kind), choices })
     };
@@ -45,11 +45,11 @@ fn choices(
 /// Returns the value of a fault in a word or two: "50 ms", "+1 h", "−1 min", "correct".
 pub(crate) fn text(fault: &Fault) -> String {
     let span = brief(Span(fault.value.unsigned_abs()));
-    match fault.kind.amount {
-        Amount::Duration(dial) | Amount::Offset(dial, _) if fault.value == 0 => {
+    match fault.kind.value_kind {
+        ValueKind::Duration(dial) | ValueKind::Offset(dial, _) if fault.value == 0 => {
             dial.neutral.to_owned()
         }
-        Amount::Offset(..) => format!("{}{span}", if fault.value < 0 { '−' } else { '+' }),
+        ValueKind::Offset(..) => format!("{}{span}", if fault.value < 0 { '−' } else { '+' }),
         _ => span,
     }
 }
@@ -99,10 +99,10 @@ mod tests {
             assert!(matches!(good[..], [one] if one.on), "{}", dial.name);
             for choice in dial.choices.iter().filter(|choice| choice.fault) {
                 let mut world = healthy.clone();
-                world.give(&choice.input).unwrap();
+                world.try_apply_input(&choice.input).unwrap();
                 let said = words(Names::new(&world), &world.faults(), server);
                 assert!(matches!(&said[..], [one] if one.ends_with(&choice.text)), "{said:?}");
-                world.give(&good[0].input).unwrap();
+                world.try_apply_input(&good[0].input).unwrap();
                 assert_eq!(world.faults(), []);
             }
         }
@@ -125,8 +125,8 @@ mod tests {
         if let Input::Fault(fault) = &mut slower {
             fault.value = 20_000_000;
         }
-        world.give(&slower).unwrap();
-        world.give(&CLOCK.set(N2, -90_000_000_000)).unwrap();
+        world.try_apply_input(&slower).unwrap();
+        world.try_apply_input(&CLOCK.set(N2, -90_000_000_000)).unwrap();
         assert_eq!(texts(&world)[0], "no time | 5 ms | [20 ms] | 50 ms | 500 ms");
         assert!(texts(&world)[1].contains("| [−1 min 30 s] | −1 min |"));
         let mark = |width| mark(Names::new(&world), &world.faults(), server, width);

@@ -2,7 +2,7 @@
 //! thing. All of it comes from the table of faults.
 
 use crate::kernel::{ProcId, ProcState};
-use crate::world::faults::{CUT, FAULTS, Offer, On, Target};
+use crate::world::faults::{CUT, FAULTS, MenuEntry, MenuTarget, Target};
 use crate::world::{Fault, FaultKind, Input, Node, World};
 
 use super::fault_levels;
@@ -86,18 +86,18 @@ fn entity(names: Names<'_>, fault: &Fault) -> Option<Entity> {
     match (fault.kind.target, fault.at.as_slice()) {
         (Target::Cluster, _) => {
             let clusters = &world.topology().clusters;
-            let at = clusters.iter().position(|cluster| cluster.name == fault.place());
+            let at = clusters.iter().position(|cluster| cluster.name == fault.target_name());
             at.map(Entity::Cluster)
         }
         (_, [a, b]) => Some(Entity::link(world.process(a)?, world.process(b)?)),
-        _ => world.process(fault.place()).map(|process| names.entity(process)),
+        _ => world.process(fault.target_name()).map(|process| names.entity(process)),
     }
 }
 
 /// Returns the faults of a process, each in a word or two and with its value: "disk 50 ms".
 pub fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
     let name = names.world().name(process);
-    let own = faults.iter().filter(|fault| fault.at.len() == 1 && fault.place() == name);
+    let own = faults.iter().filter(|fault| fault.at.len() == 1 && fault.target_name() == name);
     let badges = own.filter(|fault| !fault.kind.badge.is_empty());
     badges.map(|fault| fault.kind.badge.replace("{value}", &fault_levels::text(fault))).collect()
 }
@@ -127,21 +127,31 @@ fn more(names: Names<'_>, entity: &Entity) -> Vec<Action> {
             let is_member = server.is_some_and(|server| server.config().is_clustered());
             let mut streams = server.into_iter().flat_map(|server| server.streams());
             let leads = streams.any(|(_, hosted)| hosted.leading && hosted.group.is_some());
-            let menus = [(On::Server, runs), (On::Member, is_member), (On::Leader, runs && leads)];
+            let menus = [
+                (MenuTarget::Server, runs),
+                (MenuTarget::Member, is_member),
+                (MenuTarget::Leader, runs && leads),
+            ];
             offered(&menus, &[name(id)], None)
         }
-        Entity::App(id) => offered(&[(On::App, world.client(*id).is_some())], &[name(id)], None),
+        Entity::App(id) => {
+            offered(&[(MenuTarget::App, world.client(*id).is_some())], &[name(id)], None)
+        }
         Entity::Stream { cluster, name } => {
             let replicated = world.stream(*cluster, name).is_some_and(|view| view.group.is_some());
             let place = [names.cluster(*cluster).to_owned()];
-            offered(&[(On::Stream, replicated)], &place, Some(name))
+            offered(&[(MenuTarget::Stream, replicated)], &place, Some(name))
         }
         Entity::Cluster(cluster) => of_cluster(names, *cluster),
         Entity::Link(a, b) => {
             let [low, high] = [name(a), name(b)];
-            let mut all = offered(&[(On::Link, true)], &[low.clone(), high.clone()], None);
-            all.extend(offered(&[(On::Direction, true)], &[high.clone(), low.clone()], None));
-            all.extend(offered(&[(On::Direction, true)], &[low, high], None));
+            let mut all = offered(&[(MenuTarget::Link, true)], &[low.clone(), high.clone()], None);
+            all.extend(offered(
+                &[(MenuTarget::Direction, true)],
+                &[high.clone(), low.clone()],
+                None,
+            ));
+            all.extend(offered(&[(MenuTarget::Direction, true)], &[low, high], None));
             all
         }
         _ => Vec::new(),
@@ -149,16 +159,21 @@ fn more(names: Names<'_>, entity: &Entity) -> Vec<Action> {
 }
 
 /// Returns the faults that the table offers in these menus, as far as they are possible.
-fn offered(menus: &[(On, bool)], at: &[String], stream: Option<&str>) -> Vec<Action> {
+fn offered(menus: &[(MenuTarget, bool)], at: &[String], stream: Option<&str>) -> Vec<Action> {
     let mut all = Vec::new();
     for kind in FAULTS {
-        let offers = kind.offers.iter().filter(|offer| menus.contains(&(offer.on, true)));
+        let offers = kind.menu_entries.iter().filter(|offer| menus.contains(&(offer.on, true)));
         all.extend(offers.map(|offer| action(kind, offer, at, stream)));
     }
     all
 }
 
-fn action(kind: &'static FaultKind, offer: &Offer, at: &[String], stream: Option<&str>) -> Action {
+fn action(
+    kind: &'static FaultKind,
+    offer: &MenuEntry,
+    at: &[String],
+    stream: Option<&str>,
+) -> Action {
     let fault = Fault { stream: stream.map(str::to_owned), ..kind.fault(at.to_vec(), offer.value) };
     let label = offer.label.replace("{}", at.last().map_or("", String::as_str));
     Action { label, fault: true, kind: ActionKind::Fault(kind), input: Input::Fault(fault) }
@@ -170,7 +185,7 @@ fn of_cluster(names: Names<'_>, cluster: usize) -> Vec<Action> {
     let own = || world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(cluster));
     let any = |wanted| own().any(|(_, state, _)| state == wanted);
     let runs = own().any(|(_, state, _)| state != ProcState::Down);
-    let menus = [(On::Cluster, runs), (On::Voters, own().count() > 1)];
+    let menus = [(MenuTarget::Cluster, runs), (MenuTarget::Voters, own().count() > 1)];
     let mut all = offered(&menus, &[process()], None);
     let mut heal = |is_possible: bool, label: &str, kind, input| {
         if is_possible {
@@ -208,11 +223,11 @@ mod tests {
             assert!(!offered.is_empty(), "{entity:?}");
             for action in offered {
                 let mut after = world.clone();
-                after.give(&action.input).unwrap();
+                after.try_apply_input(&action.input).unwrap();
                 let active = build(&after, Some(&entity)).active;
                 let stops = action.kind == ActionKind::Fault(&STOP);
                 assert!(stops || !active.is_empty(), "{}", action.label);
-                after.give(&Input::HealAll).unwrap();
+                after.try_apply_input(&Input::HealAll).unwrap();
                 assert_eq!(build(&after, None).active, [], "{}", action.label);
             }
         }
@@ -223,12 +238,12 @@ mod tests {
         let mut world = World::new(scenes::one_order()).unwrap();
         let side = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
         let sides = [side(&["us-east/n2"]), side(&["us-east/n1", "us-east/n3", "checkout"])];
-        world.give(&Input::Fault(partition(&sides, false))).unwrap();
+        world.try_apply_input(&Input::Fault(partition(&sides, false))).unwrap();
         let active = build(&world, None).active;
         assert_eq!(active.len(), 1, "{active:?}");
         assert_eq!(active[0].text, "n2 is cut off from n1, n3 and checkout");
         for input in &active[0].heal_inputs {
-            world.give(input).unwrap();
+            world.try_apply_input(input).unwrap();
         }
         assert_eq!(build(&world, None).active, []);
     }
@@ -237,7 +252,9 @@ mod tests {
     fn a_link_between_servers_of_one_side_is_another_fault() {
         let mut world = World::new(scenes::one_order()).unwrap();
         for (a, b) in [("n1", "n2"), ("n1", "n3"), ("n2", "n3")] {
-            world.give(&CUT.between(format!("us-east/{a}"), format!("us-east/{b}"))).unwrap();
+            world
+                .try_apply_input(&CUT.between(format!("us-east/{a}"), format!("us-east/{b}")))
+                .unwrap();
         }
         let active = build(&world, None).active.into_iter().map(|fault| fault.text);
         let expected = ["n1 is cut off from n2 and n3", "the link us-east/n2 – us-east/n3 is cut"];
@@ -250,7 +267,7 @@ mod tests {
         let mut world = World::new(scenes::one_order()).unwrap();
         let message = Draft { subject: "orders.new".to_owned(), ..Draft::default() };
         let call = Call::JsPublish { message, count: 3, retries: 0 };
-        world.give(&Input::Call { client: "checkout".to_owned(), call }).unwrap();
+        world.try_apply_input(&Input::Call { client: "checkout".to_owned(), call }).unwrap();
         world.run_until(world.now() + Span::secs(2));
         let leader = world.stream(0, "ORDERS").unwrap().leader();
         let follower = world.servers().map(|(id, ..)| id).find(|id| Some(*id) != leader).unwrap();
@@ -260,7 +277,7 @@ mod tests {
         let label = "Damage a stored message";
         let offered = build(&world, Some(&entity)).more;
         let damage = offered.iter().find(|action| action.label == label).unwrap();
-        world.give(&damage.input).unwrap();
+        world.try_apply_input(&damage.input).unwrap();
         assert_eq!(words(Names::new(&world), &world.faults(), follower), ["damaged message"]);
         assert!(name.ends_with(&short));
         let model = Player::new(world).view_model();

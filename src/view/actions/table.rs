@@ -5,7 +5,7 @@
 
 use crate::console::{Form, facts};
 use crate::world::World;
-use crate::world::bucket::{Kind, Place};
+use crate::world::bucket::{BucketKind, SubjectKind};
 
 use super::arguments::Selection;
 use crate::view::base::entity::Entity;
@@ -223,9 +223,9 @@ fn kinds(world: &World, entity: &Entity) -> &'static [AppliesTo] {
         }
         Entity::Stream { cluster, name } => {
             let view = world.stream(*cluster, name);
-            match view.as_ref().and_then(|view| Kind::of(view.config()?)) {
-                Some(Kind::Bucket(_)) => &[AppliesTo::Bucket],
-                Some(Kind::Store(_)) => &[AppliesTo::Store],
+            match view.as_ref().and_then(|view| BucketKind::of(view.config()?)) {
+                Some(BucketKind::Bucket(_)) => &[AppliesTo::Bucket],
+                Some(BucketKind::Store(_)) => &[AppliesTo::Store],
                 None if view.is_some() => &[AppliesTo::Stream],
                 None => &[],
             }
@@ -234,10 +234,10 @@ fn kinds(world: &World, entity: &Entity) -> &'static [AppliesTo] {
             let selected = Selection::new(world, entity, "");
             let Some(subject) = selected.subject() else { return &[] };
             // A plain stream may have copies of a bucket's messages.
-            match Place::of(&subject).filter(|_| Kind::of_name(stream).is_some()) {
-                Some(Place::Key { .. }) => &[AppliesTo::Key],
-                Some(Place::Meta { .. }) => &[AppliesTo::Object],
-                Some(Place::Chunk { .. }) if selected.value("object").is_some() => {
+            match SubjectKind::of(&subject).filter(|_| BucketKind::of_name(stream).is_some()) {
+                Some(SubjectKind::Key { .. }) => &[AppliesTo::Key],
+                Some(SubjectKind::Meta { .. }) => &[AppliesTo::Object],
+                Some(SubjectKind::Chunk { .. }) if selected.value("object").is_some() => {
                     &[AppliesTo::Object]
                 }
                 _ => &[AppliesTo::Received, AppliesTo::Message],

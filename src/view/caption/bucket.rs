@@ -14,7 +14,7 @@ use crate::view::query::bucket as told;
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content;
 use crate::world::Event;
-use crate::world::bucket::{Place, Revision};
+use crate::world::bucket::{Revision, SubjectKind};
 
 /// The parts of a message to be published that decide its meaning.
 pub(super) struct PublishParts<'a> {
@@ -29,10 +29,10 @@ pub(super) fn publishes(
     out: CaptionBuilder,
     written: &PublishParts<'_>,
 ) -> Result<CaptionBuilder, CaptionBuilder> {
-    let Some(place) = Place::of(written.subject) else { return Err(out) };
+    let Some(place) = SubjectKind::of(written.subject) else { return Err(out) };
     let name = place.text();
     Ok(match &place {
-        Place::Key { .. } => {
+        SubjectKind::Key { .. } => {
             let expected = (written.header)(LAST_SUBJECT_SEQUENCE);
             let condition = match expected.as_deref() {
                 None => String::new(),
@@ -49,11 +49,11 @@ pub(super) fn publishes(
                 (_, None) => out.text(" puts ").code(&name),
             }
         }
-        Place::Chunk { .. } => {
+        SubjectKind::Chunk { .. } => {
             let bytes = size(written.payload.len() as u64);
             out.text(&format!(" uploads a chunk of {bytes} to store ")).code(&name)
         }
-        Place::Meta { .. } => {
+        SubjectKind::Meta { .. } => {
             let info = ObjectInfo::read(written.payload, Dialect::Python).unwrap_or_default();
             match info.link() {
                 _ if info.deleted => out.text(" deletes ").code(&name),
@@ -91,13 +91,13 @@ pub(super) fn stored(
     seq: u64,
     subject: &str,
 ) -> CaptionBuilder {
-    let Some(place) = Place::of(subject) else { return out };
+    let Some(place) = SubjectKind::of(subject) else { return out };
     let name = place.text();
     let cluster = names.world().cluster_of(server).unwrap_or(0);
     let view = names.world().stream(cluster, stream);
     let message = view.as_ref().and_then(|view| stream_content::get(view.best()?.stream, seq));
     match &place {
-        Place::Key { .. } => {
+        SubjectKind::Key { .. } => {
             let out = out.text(": ").code(&name);
             let revision = message.map(Revision::of);
             let by_server = revision.as_ref().is_some_and(|revision| revision.reason().is_some());
@@ -111,11 +111,13 @@ pub(super) fn stored(
                 (Operation::Purge, true) => format!(" has expired. Revision {seq} is a marker"),
             })
         }
-        Place::Meta { .. } => match message.is_some_and(|message| is_deleted(&message.payload)) {
-            true => out.text(": ").code(&name).text(" is deleted"),
-            false => out.text(": the new meta message of ").code(&name),
-        },
-        Place::Chunk { .. } => out.text(": a chunk of an object in store ").code(&name),
+        SubjectKind::Meta { .. } => {
+            match message.is_some_and(|message| is_deleted(&message.payload)) {
+                true => out.text(": ").code(&name).text(" is deleted"),
+                false => out.text(": the new meta message of ").code(&name),
+            }
+        }
+        SubjectKind::Chunk { .. } => out.text(": a chunk of an object in store ").code(&name),
     }
 }
 
@@ -127,21 +129,21 @@ fn is_deleted(meta: &[u8]) -> bool {
 /// Returns the meaning of a delivered message: ": config/db.host, revision 7"; none if it belongs to
 /// neither a bucket nor a store.
 pub(super) fn delivered(message: &Message, seq: u64) -> Option<String> {
-    let place = Place::of(&message.subject)?;
+    let place = SubjectKind::of(&message.subject)?;
     let name = place.text();
     let header = |name: &str| message.headers.as_ref().and_then(|headers| headers.get(name));
     Some(match &place {
-        Place::Key { .. } => match (header("KV-Operation"), header("Nats-Marker-Reason")) {
+        SubjectKind::Key { .. } => match (header("KV-Operation"), header("Nats-Marker-Reason")) {
             (Some("DEL"), _) => format!(": {name} is deleted, revision {seq}"),
             (Some("PURGE"), _) => format!(": {name} is purged, revision {seq}"),
             (_, Some(_)) => format!(": {name} has expired, revision {seq}"),
             _ => format!(": {name}, revision {seq}"),
         },
-        Place::Meta { .. } if is_deleted(&message.payload) => {
+        SubjectKind::Meta { .. } if is_deleted(&message.payload) => {
             format!(": {name} is deleted, sequence {seq}")
         }
-        Place::Meta { .. } => format!(": the meta message of {name}, sequence {seq}"),
-        Place::Chunk { .. } => format!(": a chunk from store {name}, sequence {seq}"),
+        SubjectKind::Meta { .. } => format!(": the meta message of {name}, sequence {seq}"),
+        SubjectKind::Chunk { .. } => format!(": a chunk from store {name}, sequence {seq}"),
     })
 }
 
@@ -153,7 +155,8 @@ pub(super) fn lost(
     event: &Event,
 ) -> Result<CaptionBuilder, CaptionBuilder> {
     let Some(loss) = Loss::of(names, event) else { return Err(out) };
-    let name = Place::of(&loss.subject).map_or_else(|| loss.subject.clone(), |place| place.text());
+    let name =
+        SubjectKind::of(&loss.subject).map_or_else(|| loss.subject.clone(), |place| place.text());
     let never = loss.found.is_some_and(|found| found < loss.expected);
     let why = if never { " expects a revision that does not exist" } else { " is too late" };
     let out = out.fault().process(names, loss.by).text(why).text(". It wants to ");

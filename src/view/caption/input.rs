@@ -11,7 +11,7 @@ use crate::view::base::format::{count, link_properties};
 use crate::view::base::names::Names;
 use crate::view::model::Caption;
 use crate::view::model::caption_builder::{CaptionBuilder, inbox};
-use crate::world::bucket::Place;
+use crate::world::bucket::SubjectKind;
 use crate::world::{Event, Fault, NodeInput};
 
 use super::api_name::api_name;
@@ -180,7 +180,7 @@ pub fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder {
     match call {
         Call::Publish { message, count } => times(publishes(out, message), *count),
         Call::JsPublish { message, count, .. } => {
-            times(publishes(out, message), *count).text(match Place::of(&message.subject) {
+            times(publishes(out, message), *count).text(match SubjectKind::of(&message.subject) {
                 Some(_) => ", and waits for the ack",
                 None => " and waits for the ack",
             })

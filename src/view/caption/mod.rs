@@ -26,7 +26,7 @@ mod traffic;
 use crate::client::{Activity, Client};
 use crate::kernel::{EventId, EventKind};
 use crate::server;
-use crate::world::bucket::Kind;
+use crate::world::bucket::BucketKind;
 use crate::world::{Event, Note};
 
 use super::base::names::Names;
@@ -122,9 +122,9 @@ pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
         true => ("The apps are at work: ", ". Press Play and follow a message."),
         false => (
             "Everything is at rest: ",
-            match Kind::of_name(stream.name) {
-                Some(Kind::Bucket(_)) => ". Put a value and follow it.",
-                Some(Kind::Store(_)) => ". Put an object and follow it.",
+            match BucketKind::of_name(stream.name) {
+                Some(BucketKind::Bucket(_)) => ". Put a value and follow it.",
+                Some(BucketKind::Store(_)) => ". Put an object and follow it.",
                 None => ". Publish a message and follow it.",
             },
         ),

@@ -48,7 +48,7 @@ pub(super) fn kind_of_reply(message: &Message) -> Reply {
 
 /// Adds the text of an error.
 pub(super) fn error_text(out: CaptionBuilder, message: &Message) -> CaptionBuilder {
-    match ApiError::in_answer(&message.payload).filter(|error| !error.description.is_empty()) {
+    match ApiError::in_response(&message.payload).filter(|error| !error.description.is_empty()) {
         Some(error) => out.text(": ").code(&error.description),
         None => out,
     }

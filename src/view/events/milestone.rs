@@ -8,7 +8,7 @@
 use crate::client::{self, Behaviour, Call, KvAppEvent, OpId, OpRecord, Outcome};
 use crate::kernel::{EventId, EventKind, ProcId, ProcState};
 use crate::server::{self, ConsumerNote, SourcingNote};
-use crate::world::bucket::Place;
+use crate::world::bucket::SubjectKind;
 use crate::world::{ConsumerView, Event, Note, World};
 
 use super::kinds;
@@ -73,7 +73,8 @@ fn of_server(names: Names<'_>, event: &Event, note: &server::Note) -> Rank {
     let told = || if is_by_app(names, event.id) { Rank::Routine } else { Rank::News };
     match note {
         Note::Stored { stream, subject, .. } => {
-            if !leads(stream) || matches!(Place::of(subject), Some(Place::Chunk { .. })) {
+            if !leads(stream) || matches!(SubjectKind::of(subject), Some(SubjectKind::Chunk { .. }))
+            {
                 return Rank::None;
             }
             match (is_in_step(world, event.place, stream), told()) {

@@ -11,7 +11,7 @@ use crate::view::base::palette::Token;
 use crate::view::model::{Inspection, Section, Tab};
 use crate::view::query::bucket as told;
 use crate::view::query::stream_content::{self, is_tombstone};
-use crate::world::bucket::{Place, Revision};
+use crate::world::bucket::{Revision, SubjectKind};
 
 use super::parts::{badge, fact, fact_of, facts, row, stat, table};
 
@@ -41,15 +41,15 @@ pub(super) fn inspect(
             }
             badges.push(badge(message.subject.to_string(), Token::of_subject(&message.subject)));
             list.push(fact("subject", &message.subject));
-            match Place::of(&message.subject) {
-                Some(Place::Key { bucket, key }) => {
+            match SubjectKind::of(&message.subject) {
+                Some(SubjectKind::Key { bucket, key }) => {
                     let revision = Revision::of(message);
                     list.push(fact("key", key));
                     list.push(fact("bucket", bucket));
                     list.push(fact("operation", told::state(&revision)));
                 }
-                Some(Place::Meta { object, .. }) => list.push(fact("describes", object)),
-                Some(Place::Chunk { nuid, .. }) => list.push(fact("chunk of upload", nuid)),
+                Some(SubjectKind::Meta { object, .. }) => list.push(fact("describes", object)),
+                Some(SubjectKind::Chunk { nuid, .. }) => list.push(fact("chunk of upload", nuid)),
                 None => {}
             }
             list.push(fact("time", rfc3339(message.at)));

@@ -12,7 +12,7 @@ use crate::view::base::palette::Token;
 use crate::view::model::{Badge, Inspection, Row, Section, ShownAs, Tab};
 use crate::view::query::stream_content::{self, is_tombstone};
 use crate::view::stage::{stream_kind, stream_tone};
-use crate::world::bucket::Kind;
+use crate::world::bucket::BucketKind;
 use crate::world::{Replica, StreamView};
 
 use super::parts::{
@@ -31,11 +31,13 @@ pub(super) fn inspect(
     let best = view.best()?;
     let config = best.stream.config();
     let state = stream_content::state(best.stream);
-    let kind = Kind::of(config);
+    let kind = BucketKind::of(config);
     let shown = kind.filter(|_| !plain);
     let (name_of, mut first) = match shown {
-        Some(Kind::Bucket(_)) => ("Keys", super::bucket::sections(names, &view, best, rows)),
-        Some(Kind::Store(_)) => ("Objects", super::objects::sections(names, &view, best, rows)),
+        Some(BucketKind::Bucket(_)) => ("Keys", super::bucket::sections(names, &view, best, rows)),
+        Some(BucketKind::Store(_)) => {
+            ("Objects", super::objects::sections(names, &view, best, rows))
+        }
         None => ("Messages", vec![messages(names, &view, best)]),
     };
     first.extend(super::origins::sections(names, &view));
@@ -50,7 +52,7 @@ pub(super) fn inspect(
     ];
     Some(Inspection {
         entity: Entity::Stream { cluster, name: Arc::clone(name) },
-        kind: shown.map_or("stream", Kind::word),
+        kind: shown.map_or("stream", BucketKind::word),
         title: shown.map_or_else(|| name.to_string(), |kind| kind.name().to_owned()),
         place: match shown {
             Some(_) => format!("in {}, stream {name}", names.cluster(cluster)),
@@ -59,8 +61,8 @@ pub(super) fn inspect(
         badges: badges(&view, best),
         shown_as: kind.map(|kind| ShownAs { words: [kind.short(), "Stream"], plain }),
         stats: match shown {
-            Some(Kind::Bucket(_)) => super::bucket::stats(best.stream),
-            Some(Kind::Store(_)) => super::objects::stats(best.stream),
+            Some(BucketKind::Bucket(_)) => super::bucket::stats(best.stream),
+            Some(BucketKind::Store(_)) => super::objects::stats(best.stream),
             None => vec![
                 stat("messages", grouped(state.messages)),
                 stat("sequence", format!("{}–{}", state.first_seq, state.last_seq)),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::world::bucket::Kind;
+use crate::world::bucket::BucketKind;
 
 /// The side of its cluster on which an app stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,7 +55,7 @@ impl Row {
 
 /// Returns the number of rows a stream takes: a bucket or a store is a card, which is as high as two tapes.
 pub(super) fn rows_of(stream: &str) -> usize {
-    if Kind::of_name(stream).is_some() { 2 } else { 1 }
+    if BucketKind::of_name(stream).is_some() { 2 } else { 1 }
 }
 
 impl ClusterSlots {

@@ -2,7 +2,7 @@
 
 use crate::kernel::LoggedInput;
 use crate::lesson::WaitReason;
-use crate::lesson::link::LessonPlace;
+use crate::lesson::link::LessonPosition;
 use crate::world::Input;
 
 use super::playback::Playback;
@@ -67,7 +67,7 @@ pub(super) fn replay(playback: &mut Playback, inputs: &[LoggedInput<Input>], sho
 /// lesson behaves differently than it did then.
 pub(super) fn replay_lesson(
     playback: &mut Playback,
-    place: &LessonPlace,
+    place: &LessonPosition,
     answers: &[Option<usize>],
     inputs: &[LoggedInput<Input>],
     position: u64,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::LoggedInput;
-use crate::lesson::link::{LessonPlace, Link, LinkError, SceneRef};
+use crate::lesson::link::{LessonPosition, Link, LinkError, SceneRef};
 use crate::lesson::{Lesson, LessonEvent};
 use crate::view::base::entity::Entity;
 use crate::view::model::Busy;
@@ -157,7 +157,7 @@ impl Player {
     /// If the lesson's world is invalid.
     pub fn resume(
         lesson: Arc<Lesson>,
-        place: &LessonPlace,
+        place: &LessonPosition,
         inputs: &[LoggedInput<Input>],
         position: u64,
     ) -> Result<Self, TopologyError> {

@@ -208,7 +208,7 @@ mod tests {
         assert!(panel(&world, None).is_none());
         let (process, client) = before.client.expect("a client");
         let content = Content::file("photo.png", vec![9u8; 400_000]);
-        world.give(&put(&client, "assets", content, "photo.png")).expect("a good input");
+        world.try_apply_input(&put(&client, "assets", content, "photo.png")).expect("a good input");
         let mut seen = Vec::new();
         while world.open_ops() > 0 && world.step() {
             let now = panel(&world, Some(&store)).expect("a store");
@@ -220,7 +220,7 @@ mod tests {
         assert!(after.transfers.is_empty());
         assert!(after.objects.contains(&("photo.png".to_owned(), 400_000, size(400_000))));
         let op = world.client(process).expect("a client").next_op();
-        world.give(&get(&client, "assets", "photo.png")).expect("a good input");
+        world.try_apply_input(&get(&client, "assets", "photo.png")).expect("a good input");
         assert!(download(&world, process, op).is_none());
         let mut seen = Vec::new();
         while world.open_ops() > 0 && world.step() {

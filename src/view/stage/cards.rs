@@ -18,7 +18,7 @@ use crate::view::query::bucket as told;
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content::{Stream, get};
 use crate::world::StreamView;
-use crate::world::bucket::{Bucket, Key, Kind, ObjectStore};
+use crate::world::bucket::{Bucket, BucketKind, Key, ObjectStore};
 
 use super::StageContext;
 
@@ -90,12 +90,12 @@ pub(super) fn capacity(rect: Rect) -> usize {
 pub(super) fn drafts(
     view: StageContext<'_>,
     owner: &StreamView<'_>,
-    kind: Kind<'_>,
+    kind: BucketKind<'_>,
     stream: &Stream,
 ) -> Vec<Draft> {
     match kind {
-        Kind::Bucket(_) => bucket(view, owner, stream),
-        Kind::Store(_) => store(view, stream),
+        BucketKind::Bucket(_) => bucket(view, owner, stream),
+        BucketKind::Store(_) => store(view, stream),
     }
 }
 
@@ -103,19 +103,20 @@ pub(super) fn drafts(
 pub(super) fn draw(
     view: StageContext<'_>,
     owner: &StreamView<'_>,
-    kind: Kind<'_>,
+    kind: BucketKind<'_>,
     drafts: &[Draft],
     rect: Rect,
     order: &[Row],
 ) -> CardDrawing {
     let noun = match kind {
-        Kind::Bucket(_) => "key",
-        Kind::Store(_) => "object",
+        BucketKind::Bucket(_) => "key",
+        BucketKind::Store(_) => "object",
     };
     let known = |row: &Row| drafts.iter().find(|draft| draft.id == row.id);
     // An unfinished upload has a row of its own only while some of its chunks exist.
-    let stays =
-        |row: &&Row| known(row).is_some() || !matches!(kind, Kind::Store(_)) || !is_nuid(&row.id);
+    let stays = |row: &&Row| {
+        known(row).is_some() || !matches!(kind, BucketKind::Store(_)) || !is_nuid(&row.id)
+    };
     let order: Vec<&Row> = order.iter().filter(stays).collect();
     let slots = slots(rect, order.len());
     let there = order.iter().filter(|row| known(row).is_some()).count();
@@ -400,7 +401,7 @@ fn cell(
 /// other view's name.
 pub(super) fn switch(
     stream: &str,
-    kind: Kind<'_>,
+    kind: BucketKind<'_>,
     plain: bool,
     end: Point,
     narrow: bool,

@@ -15,7 +15,7 @@ use crate::view::model::{
 use crate::view::query::files;
 use crate::view::query::stream_content::{self, StoredMessage, Stream, is_tombstone, last_seq};
 use crate::world::StreamView;
-use crate::world::bucket::Kind;
+use crate::world::bucket::BucketKind;
 
 use super::stream_health::{StreamHealth, rivals, stream_health};
 use super::{StageContext, cards, consumers, flows, summary};
@@ -26,7 +26,7 @@ pub(super) fn places(
     places: &mut Slots,
 ) -> Vec<(usize, Arc<str>, usize)> {
     // Among new ones, buckets and stores come after the plain streams.
-    let more = |stream: &&StreamView<'_>| Kind::of_name(stream.name).is_some();
+    let more = |stream: &&StreamView<'_>| BucketKind::of_name(stream.name).is_some();
     let plain = streams.iter().filter(|stream| !more(stream));
     plain
         .chain(streams.iter().filter(more))
@@ -92,7 +92,7 @@ fn found<'a>(
     }
     let flat = Rect { h: TAPE, ..rect };
     let tape = PlacedStream { stream, rect: flat, folded: false, card: None, switch: None };
-    let Some(kind) = stream.config().and_then(|config| Kind::of(config)) else { return tape };
+    let Some(kind) = stream.config().and_then(|config| BucketKind::of(config)) else { return tape };
     let Some(best) = stream.best().filter(|_| rect.h >= cards::LEAST) else { return tape };
     let plain = view
         .plain
@@ -149,7 +149,7 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
         None => (right, rect.right()),
     };
     let left = if beside { 0.0 } else { right - rect.x - name.rect().w - 14.0 };
-    let words = |config: &Arc<StreamConfig>| match (&card, Kind::of(config)) {
+    let words = |config: &Arc<StreamConfig>| match (&card, BucketKind::of(config)) {
         (Some(_), Some(of)) => card_kind(of, config),
         _ => kind(config),
     };
@@ -374,9 +374,9 @@ pub(in crate::view) fn tone(config: &StreamConfig) -> Token {
 }
 
 /// Describes a bucket or store: "history 5 · TTL 30 s · R3".
-fn card_kind(of: Kind<'_>, config: &StreamConfig) -> String {
+fn card_kind(of: BucketKind<'_>, config: &StreamConfig) -> String {
     let mut words = vec![of.word().to_owned()];
-    if let (Kind::Bucket(_), history @ 1..) = (of, config.max_msgs_per_subject) {
+    if let (BucketKind::Bucket(_), history @ 1..) = (of, config.max_msgs_per_subject) {
         words = vec![format!("history {history}")];
     }
     if let Some(age) = config.max_age() {

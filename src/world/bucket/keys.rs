@@ -9,7 +9,7 @@ use crate::jetstream::stream::Stream;
 use crate::kernel::{Span, Time};
 use crate::nats::api::StreamConfig;
 
-use super::{MOST, Place};
+use super::{MOST, SubjectKind};
 
 /// The header with the reason why a server wrote a marker by itself.
 const MARKER_REASON: &str = "Nats-Marker-Reason";
@@ -97,8 +97,8 @@ impl Bucket {
         let mut seen = 0;
         for message in stream.store().iter_back_from(u64::MAX).take(MOST) {
             seen += 1;
-            match Place::of(&message.subject) {
-                Some(Place::Key { key, .. }) => {
+            match SubjectKind::of(&message.subject) {
+                Some(SubjectKind::Key { key, .. }) => {
                     keys.entry(key.to_owned()).or_default().push(Revision::of(message));
                 }
                 _ => bucket.strangers += 1,

@@ -15,14 +15,14 @@ pub const MOST: usize = 2_000;
 
 /// The use of a stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Kind<'a> {
+pub enum BucketKind<'a> {
     /// A key-value bucket of this name.
     Bucket(&'a str),
     /// An object store of this name.
     Store(&'a str),
 }
 
-impl<'a> Kind<'a> {
+impl<'a> BucketKind<'a> {
     /// Returns the use of a stream with this name; `None` for a plain stream.
     pub fn of_name(stream: &'a str) -> Option<Self> {
         let named = |prefix| stream.strip_prefix(prefix).filter(|name| !name.is_empty());
@@ -65,7 +65,7 @@ impl<'a> Kind<'a> {
 
 /// The meaning of a subject in a bucket or store.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Place<'a> {
+pub enum SubjectKind<'a> {
     /// A key of a bucket.
     Key {
         /// The bucket.
@@ -89,7 +89,7 @@ pub enum Place<'a> {
     },
 }
 
-impl<'a> Place<'a> {
+impl<'a> SubjectKind<'a> {
     /// Reads a subject; `None` if it belongs to neither.
     pub fn of(subject: &'a str) -> Option<Self> {
         // With a domain, the API's prefix stands before it.

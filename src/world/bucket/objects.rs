@@ -8,7 +8,7 @@ use crate::client::object::ObjectInfo;
 use crate::jetstream::store::StoredMessage;
 use crate::jetstream::stream::Stream;
 
-use super::{MOST, Place};
+use super::{MOST, SubjectKind};
 
 /// A store at one moment.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -61,14 +61,14 @@ impl ObjectStore {
         let mut seen = 0;
         for message in stream.store().iter_back_from(u64::MAX).take(MOST) {
             seen += 1;
-            match Place::of(&message.subject) {
-                Some(Place::Meta { object, .. }) => store.objects.push(Object {
+            match SubjectKind::of(&message.subject) {
+                Some(SubjectKind::Meta { object, .. }) => store.objects.push(Object {
                     name: object,
                     meta: Arc::clone(message),
                     info: ObjectInfo::read(&message.payload, Dialect::Python).unwrap_or_default(),
                     chunks: Vec::new(),
                 }),
-                Some(Place::Chunk { nuid, .. }) => {
+                Some(SubjectKind::Chunk { nuid, .. }) => {
                     let upload = uploads.entry(nuid.to_owned()).or_insert_with(|| Upload {
                         nuid: nuid.to_owned(),
                         chunks: Vec::new(),

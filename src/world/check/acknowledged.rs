@@ -13,7 +13,7 @@ use crate::world::{EventKind, Note, World};
 
 /// A message that a stream has acknowledged.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Acked {
+pub struct AckedMessage {
     /// The cluster of the stream.
     pub cluster: usize,
     /// The stream.
@@ -30,7 +30,7 @@ pub struct Acked {
 #[derive(Debug, Clone, Default)]
 pub struct Acknowledged {
     open: BTreeMap<(ProcId, OpId), Arc<Call>>,
-    acked: BTreeSet<Acked>,
+    acked: BTreeSet<AckedMessage>,
     /// Streams from which messages were removed, or which were deleted.
     shrunk: BTreeSet<(usize, Arc<str>)>,
     next: u64,
@@ -69,7 +69,7 @@ impl Acknowledged {
             && op.domain.is_none()
         {
             let (stream, seq, text) = (op.stream().into(), *seq, op.value.clone());
-            self.acked.insert(Acked { cluster, stream, seq, text });
+            self.acked.insert(AckedMessage { cluster, stream, seq, text });
         }
         let (Call::JsPublish { message, .. }, Outcome::Acked { acks, .. }) = (call, outcome) else {
             return;
@@ -79,13 +79,13 @@ impl Acknowledged {
             if ack.error.is_none() && !ack.duplicate {
                 let text = message.text.replace("{{Count}}", &format!("{n}"));
                 let stream = ack.stream.into();
-                self.acked.insert(Acked { cluster, stream, seq: ack.seq, text });
+                self.acked.insert(AckedMessage { cluster, stream, seq: ack.seq, text });
             }
         }
     }
 
     /// Returns all acknowledged messages.
-    pub fn all(&self) -> impl ExactSizeIterator<Item = &Acked> {
+    pub fn all(&self) -> impl ExactSizeIterator<Item = &AckedMessage> {
         self.acked.iter()
     }
 
@@ -100,8 +100,9 @@ impl Acknowledged {
                 let store = replica.stream.store();
                 let text = |seq| Some(String::from_utf8_lossy(&store.get(seq)?.payload));
                 let shrunk = self.shrunk.contains(&(view.cluster, Arc::clone(view.name)));
-                let here =
-                    |acked: &&Acked| acked.cluster == view.cluster && acked.stream == *view.name;
+                let here = |acked: &&AckedMessage| {
+                    acked.cluster == view.cluster && acked.stream == *view.name
+                };
                 for acked in self.acked.iter().filter(here) {
                     if is_lost(acked, text(acked.seq).as_deref(), store.last_seq(), shrunk) {
                         return Err(Violation::Lost {
@@ -120,7 +121,7 @@ impl Acknowledged {
 
 /// Returns whether a replica lacks an acknowledged message: `found` is its message at that sequence, `last`
 /// its last sequence, and `shrunk` whether messages were removed from the stream.
-fn is_lost(acked: &Acked, found: Option<&str>, last: u64, shrunk: bool) -> bool {
+fn is_lost(acked: &AckedMessage, found: Option<&str>, last: u64, shrunk: bool) -> bool {
     match found {
         Some(text) => text != acked.text,
         None => acked.seq > last || !shrunk,
@@ -133,7 +134,8 @@ mod tests {
 
     #[test]
     fn objects_to_what_is_missing_or_something_else() {
-        let acked = Acked { cluster: 0, stream: "S".into(), seq: 7, text: "seven".to_owned() };
+        let acked =
+            AckedMessage { cluster: 0, stream: "S".into(), seq: 7, text: "seven".to_owned() };
         assert!(!is_lost(&acked, Some("seven"), 9, false));
         assert!(is_lost(&acked, Some("eight"), 9, false));
         assert!(is_lost(&acked, Some("eight"), 9, true));

@@ -10,7 +10,7 @@ use crate::world::World;
 
 /// The state of a group's member that is compared.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Shown {
+struct MemberState {
     server: ProcId,
     is_up: bool,
     leads: bool,
@@ -27,11 +27,11 @@ struct Shown {
 /// # Errors
 /// [`Violation::NotConverged`].
 pub fn has_converged(world: &World) -> Result<(), Violation> {
-    let mut groups: BTreeMap<(usize, &str), Vec<Shown>> = BTreeMap::new();
+    let mut groups: BTreeMap<(usize, &str), Vec<MemberState>> = BTreeMap::new();
     for (server, state, node) in world.servers() {
         let cluster = world.cluster_of(server).unwrap_or(0);
         for (group, raft) in node.groups() {
-            groups.entry((cluster, group)).or_default().push(Shown {
+            groups.entry((cluster, group)).or_default().push(MemberState {
                 server,
                 is_up: state == ProcState::Up,
                 leads: raft.is_established(),
@@ -69,11 +69,11 @@ pub fn has_converged(world: &World) -> Result<(), Violation> {
     Ok(())
 }
 
-fn agree(members: &[Shown]) -> Result<(), String> {
+fn agree(members: &[MemberState]) -> Result<(), String> {
     if let Some(down) = members.iter().find(|member| !member.is_up) {
         return Err(format!("process {} does not run", down.server.0));
     }
-    let leaders: Vec<&Shown> = members.iter().filter(|member| member.leads).collect();
+    let leaders: Vec<&MemberState> = members.iter().filter(|member| member.leads).collect();
     let [leader] = leaders[..] else { return Err(format!("{} leaders", leaders.len())) };
     for member in members {
         let is = |what: &str, is: String, should: String| {
@@ -110,8 +110,8 @@ fn same(ranges: &[(ProcId, (u64, u64))]) -> Result<(), String> {
 mod tests {
     use super::*;
 
-    fn member(n: u32) -> Shown {
-        Shown {
+    fn member(n: u32) -> MemberState {
+        MemberState {
             server: ProcId(n),
             is_up: true,
             leads: n == 1,
@@ -126,12 +126,15 @@ mod tests {
     fn objects_to_every_way_of_not_being_at_rest() {
         assert_eq!(agree(&[member(1), member(2)]), Ok(()));
         let wrong = [
-            (Shown { is_up: false, ..member(2) }, "process 2 does not run"),
-            (Shown { leads: true, ..member(2) }, "2 leaders"),
-            (Shown { leader: None, ..member(2) }, "process 2: the leader is None, not Some(1)"),
-            (Shown { term: 2, ..member(2) }, "process 2: the term is 2, not 3"),
-            (Shown { commit: 9, ..member(2) }, "process 2: the commit index is 9, not 10"),
-            (Shown { applied: 9, ..member(2) }, "process 2: the applied index is 9, not 10"),
+            (MemberState { is_up: false, ..member(2) }, "process 2 does not run"),
+            (MemberState { leads: true, ..member(2) }, "2 leaders"),
+            (
+                MemberState { leader: None, ..member(2) },
+                "process 2: the leader is None, not Some(1)",
+            ),
+            (MemberState { term: 2, ..member(2) }, "process 2: the term is 2, not 3"),
+            (MemberState { commit: 9, ..member(2) }, "process 2: the commit index is 9, not 10"),
+            (MemberState { applied: 9, ..member(2) }, "process 2: the applied index is 9, not 10"),
         ];
         for (wrong, what) in wrong {
             assert_eq!(agree(&[member(1), wrong]), Err(what.to_owned()));

@@ -4,17 +4,17 @@
 //! | --- | --- | --- |
 //! | at most one leader per term | always | [`Leaders`] |
 //! | logs match | always | [`logs_match`] |
-//! | replicas of a stream agree | always | [`copies_agree`] |
-//! | a message with a confirmed ack is not redelivered | always | [`Settled`] |
+//! | replicas of a stream agree | always | [`replicas_agree`] |
+//! | a message with a confirmed ack is not redelivered | always | [`ConfirmedAcks`] |
 //! | a task is not lost before its ack, and done in the end | always; once all is at rest | [`Tasks`] |
 //! | a mirror has its origin's messages | always | [`mirrors_agree`] |
 //! | messages of a source come once, in order | always | [`sources_agree`] |
 //! | no message of an origin is missing | once caught up | [`mirrors_are_complete`] |
 //! | no message of a source is missing | once caught up | [`sources_are_complete`] |
 //! | mirrors and sources catch up | some time after the last fault | [`sourcings_have_caught_up`] |
-//! | an origin removes only what its mirror has | always | [`nothing_goes_before_its_mirror_has_it`] |
-//! | the mirror gets all of it | once caught up | [`all_is_handed_on`] |
-//! | subjects that links deny stay in their cluster | always | [`AtHome`] |
+//! | an origin removes only what its mirror has | always | [`mirrored_before_removal`] |
+//! | the mirror gets all of it | once caught up | [`all_is_mirrored`] |
+//! | subjects that links deny stay in their cluster | always | [`DeniedSubjects`] |
 //! | acknowledged messages are stored | once converged | [`Acknowledged`] |
 //! | all servers run, everything has a leader | 90 s after the last fault | [`has_recovered`] |
 //! | one leader, the same state everywhere | some time after the last fault | [`has_converged`] |
@@ -24,16 +24,16 @@
 //! test can pass it a state that violates the property.
 
 mod acknowledged;
-mod at_home;
 mod caught_up;
+mod confirmed_acks;
 mod converged;
-mod copies;
-mod handed_on;
+mod denied_subjects;
 mod leaders;
 mod logs;
 mod mirrored;
+mod mirrored_queues;
 mod recovered;
-mod settled;
+mod replicas;
 mod sourced;
 mod tasks;
 
@@ -41,17 +41,17 @@ use std::sync::Arc;
 
 use crate::kernel::ProcId;
 
-pub use acknowledged::{Acked, Acknowledged};
-pub use at_home::AtHome;
+pub use acknowledged::{AckedMessage, Acknowledged};
 pub use caught_up::sourcings_have_caught_up;
+pub use confirmed_acks::ConfirmedAcks;
 pub use converged::has_converged;
-pub use copies::copies_agree;
-pub use handed_on::{all_is_handed_on, nothing_goes_before_its_mirror_has_it};
+pub use denied_subjects::DeniedSubjects;
 pub use leaders::Leaders;
 pub use logs::logs_match;
 pub use mirrored::{mirrors_agree, mirrors_are_complete};
+pub use mirrored_queues::{all_is_mirrored, mirrored_before_removal};
 pub use recovered::has_recovered;
-pub use settled::Settled;
+pub use replicas::replicas_agree;
 pub use sourced::{sources_agree, sources_are_complete};
 pub use tasks::Tasks;
 
@@ -112,7 +112,7 @@ pub enum Violation {
     #[error(
         "stream {stream}: {consumer} delivers sequence {seq}, whose acknowledgement it has confirmed"
     )]
-    CameAgain {
+    RedeliveredAfterAck {
         /// The stream.
         stream: Arc<str>,
         /// The consumer.
@@ -168,7 +168,7 @@ pub enum Violation {
     #[error(
         "stream {stream} on {server:?}: sequence {seq} comes from afar, where the links deny it"
     )]
-    FromAfar {
+    DeniedSubjectCrossed {
         /// The stream.
         stream: Arc<str>,
         /// The server with that replica.

@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::handed_on::mirror_of;
-use super::{Acked, Acknowledged, Violation};
+use super::mirrored_queues::mirror_of;
+use super::{AckedMessage, Acknowledged, Violation};
 use crate::kernel::EventId;
 use crate::nats::Message;
 use crate::nats::api::Retention;
@@ -86,7 +86,7 @@ impl Tasks {
         })
     }
 
-    fn is_answered(&self, task: &Acked) -> bool {
+    fn is_answered(&self, task: &AckedMessage) -> bool {
         self.answered.contains(&(task.cluster, Arc::clone(&task.stream), task.seq))
     }
 
@@ -101,7 +101,7 @@ impl Tasks {
 fn each(
     world: &World,
     acknowledged: &Acknowledged,
-    ask: impl Fn(&Acked, &Replica<'_>) -> Option<Violation>,
+    ask: impl Fn(&AckedMessage, &Replica<'_>) -> Option<Violation>,
 ) -> Result<(), Violation> {
     let streams = world.streams();
     for view in &streams {
@@ -111,7 +111,7 @@ fn each(
         {
             continue;
         }
-        let here = |task: &&Acked| task.cluster == view.cluster && task.stream == *view.name;
+        let here = |task: &&AckedMessage| task.cluster == view.cluster && task.stream == *view.name;
         for task in acknowledged.all().filter(here) {
             for replica in &view.replicas {
                 if let Some(violation) = ask(task, replica) {
@@ -168,7 +168,8 @@ mod tests {
     fn remembers_who_was_answered_where() {
         let mut tasks = Tasks::default();
         tasks.sent(1, &Message::new("$JS.ACK.S.c.1.7.5.17.0".to_owned(), ""));
-        let task = |cluster, seq| Acked { cluster, stream: "S".into(), seq, text: String::new() };
+        let task =
+            |cluster, seq| AckedMessage { cluster, stream: "S".into(), seq, text: String::new() };
         assert!(tasks.is_answered(&task(1, 7)));
         assert!(!tasks.is_answered(&task(0, 7)));
         assert!(!tasks.is_answered(&task(1, 8)));

@@ -13,11 +13,11 @@ use super::{FAULTS, Input, InputError};
 pub(in crate::world) fn apply(world: &mut World, input: &Input) -> Result<EventId, InputError> {
     world.check(input)?;
     Ok(match input {
-        Input::Call { client, call } => tell(world, client, NodeInput::Call(call.clone()))?,
+        Input::Call { client, call } => send_input(world, client, NodeInput::Call(call.clone()))?,
         Input::AddClient(spec) => {
             Arc::make_mut(&mut world.topology).clients.push(spec.clone());
             world.add_client(spec);
-            world.set_going(spec);
+            world.start_behaviour(spec);
             last(world)
         }
         Input::RemoveClient { client } => {
@@ -25,14 +25,18 @@ pub(in crate::world) fn apply(world: &mut World, input: &Input) -> Result<EventI
             world.remove_client(process)
         }
         Input::SetBehaviour { client, behaviour } => {
-            tell(world, client, NodeInput::Behave(behaviour.clone()))?
+            send_input(world, client, NodeInput::Behave(behaviour.clone()))?
         }
         Input::SetKnob { client, knob, value } => {
-            let (process, behaviour) = world.turned(client, knob, value)?;
+            let (process, behaviour) = world.with_knob_set(client, knob, value)?;
             world.sim.input(process, NodeInput::Behave(behaviour))
         }
-        Input::Bytes { client, bytes } => tell(world, client, NodeInput::Bytes(bytes.clone()))?,
-        Input::Read { client, operations } => tell(world, client, NodeInput::Read(*operations))?,
+        Input::Bytes { client, bytes } => {
+            send_input(world, client, NodeInput::Bytes(bytes.clone()))?
+        }
+        Input::Read { client, operations } => {
+            send_input(world, client, NodeInput::Read(*operations))?
+        }
         Input::Fault(fault) => fault.apply(world)?,
         Input::Restart { process } => each(world, process, |world, process| {
             finish_stop(world, process);
@@ -53,7 +57,7 @@ pub(in crate::world) fn apply(world: &mut World, input: &Input) -> Result<EventI
 }
 
 /// Gives an input to a client.
-fn tell(world: &mut World, client: &str, input: NodeInput) -> Result<EventId, InputError> {
+fn send_input(world: &mut World, client: &str, input: NodeInput) -> Result<EventId, InputError> {
     let process = world.find("process", client)?;
     Ok(world.sim.input(process, input))
 }

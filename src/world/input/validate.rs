@@ -171,7 +171,7 @@ impl World {
     }
 
     /// Returns a client's process and its behaviour with one setting changed.
-    pub(super) fn turned(
+    pub(super) fn with_knob_set(
         &self,
         name: &str,
         knob: &str,
@@ -213,7 +213,9 @@ impl World {
                     InputError::Client(TopologyError::Behaviour { client: client.clone(), why })
                 })
             }
-            Input::SetKnob { client, knob, value } => self.turned(client, knob, value).map(|_| ()),
+            Input::SetKnob { client, knob, value } => {
+                self.with_knob_set(client, knob, value).map(|_| ())
+            }
             Input::Bytes { client, .. } | Input::Read { client, .. } => {
                 let process = self.find("client", client)?;
                 of_kind(client, "connection from outside", self.wire(process)).map(|_| ())

@@ -35,7 +35,7 @@ fn a_message_that_gives_itself_back_goes_round_in_time() {
     // The message is delivered to the subject on which it is acknowledged.
     let (to, body) = ("$JS.ACK.S.C.1.1.1.1.0", r#"{"batch":1000000000}"#);
     let pull = format!("PUB $JS.API.CONSUMER.MSG.NEXT.S.C {to} {}\r\n{body}\r\n", body.len());
-    world.give(&Input::Bytes { client: "c".to_owned(), bytes: pull.into() }).unwrap();
+    world.try_apply_input(&Input::Bytes { client: "c".to_owned(), bytes: pull.into() }).unwrap();
     let began = world.now();
     for _ in 0..20_000 {
         world.step();
@@ -48,17 +48,17 @@ fn a_message_that_gives_itself_back_goes_round_in_time() {
 
 #[test]
 fn nobody_is_sent_to_for_ever_behind_a_link_that_carries_nothing() {
-    let mut topology = Topology::shaped(Shape::Hub, &[1, 1]).unwrap();
+    let mut topology = Topology::with_layout(LeafLayout::Hub, &[1, 1]).unwrap();
     topology.links[0].deny_exports = vec!["in.>".to_owned()];
     topology.clients.clear();
     let names: Vec<String> = topology.clusters.iter().map(|c| c.name.clone()).collect();
     let mut world = World::new(topology).unwrap();
     for (client, cluster) in [("hub", &names[0]), ("c", &names[1])] {
-        world.give(&Input::AddClient(ClientSpec::wire(client, cluster, None))).unwrap();
+        world.try_apply_input(&Input::AddClient(ClientSpec::wire(client, cluster, None))).unwrap();
     }
     world.run_until(world.now() + Span::millis(100));
     let hello = "CONNECT {\"headers\":true,\"no_responders\":true}\r\nSUB in.x 1\r\n";
-    world.give(&Input::Bytes { client: "hub".to_owned(), bytes: hello.into() }).unwrap();
+    world.try_apply_input(&Input::Bytes { client: "hub".to_owned(), bytes: hello.into() }).unwrap();
     say(&mut world, "CONNECT {\"headers\":true}\r\n");
     api(&mut world, "STREAM.CREATE.S", r#""name":"S","subjects":["s.>"]"#);
     publish(&mut world, "s.a", "1");

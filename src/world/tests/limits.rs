@@ -4,7 +4,7 @@
 use super::numbers::{consumer, lone, with_all};
 use super::*;
 use crate::kernel::LinkSpec;
-use crate::world::faults::{Amount, CLOCK};
+use crate::world::faults::{CLOCK, ValueKind};
 
 #[test]
 fn links_disks_and_clocks_can_be_of_any_kind() {
@@ -27,12 +27,12 @@ fn links_disks_and_clocks_can_be_of_any_kind() {
                     Input::Link { a: process, b: client, spec }
                 }
             };
-            let _ = world.give(&input);
+            let _ = world.try_apply_input(&input);
         }));
     }
-    for kind in FAULTS.into_iter().filter(|kind| kind.amount.dial().is_some()) {
+    for kind in FAULTS.into_iter().filter(|kind| kind.value_kind.levels().is_some()) {
         wrong.extend(with_all(&world, kind.name, |world, number| {
-            let _ = world.give(&kind.set(&server, number.parse().unwrap_or(i64::MAX)));
+            let _ = world.try_apply_input(&kind.set(&server, number.parse().unwrap_or(i64::MAX)));
         }));
     }
     assert_eq!(wrong, [""; 0]);
@@ -43,7 +43,7 @@ fn what_is_beyond_a_world_is_refused_with_what_would_be_right() {
     let mut world = lone();
     let (process, client) = ("main/n1".to_owned(), "c".to_owned());
     let long = Span(u64::MAX);
-    let is_disk = |kind: &&FaultKind| matches!(kind.amount, Amount::Duration(_));
+    let is_disk = |kind: &&FaultKind| matches!(kind.value_kind, ValueKind::Duration(_));
     let disk = FAULTS.into_iter().find(is_disk).unwrap();
     let link = |spec| Input::Link { a: process.clone(), b: client.clone(), spec };
     for (input, said) in [
@@ -56,7 +56,7 @@ fn what_is_beyond_a_world_is_refused_with_what_would_be_right() {
         (CLOCK.set(process.clone(), i64::MAX), "ahead can be at most 87600h0m0s"),
         (CLOCK.set(process.clone(), i64::MIN), "can go back by at most"),
     ] {
-        let why = world.give(&input).unwrap_err().to_string();
+        let why = world.try_apply_input(&input).unwrap_err().to_string();
         assert!(why.contains(said), "{why}");
     }
     for (json, said) in [

@@ -36,7 +36,9 @@ pub(super) fn lone() -> World {
 /// Returns a cluster of these servers and a connection to the last one.
 fn with_servers(servers: &[&str]) -> World {
     let mut world = World::new(Topology::single("main", servers)).unwrap();
-    world.give(&Input::AddClient(ClientSpec::wire("c", "main", servers.last().copied()))).unwrap();
+    world
+        .try_apply_input(&Input::AddClient(ClientSpec::wire("c", "main", servers.last().copied())))
+        .unwrap();
     world.run_until(world.now() + Span::millis(10));
     let hello = "CONNECT {\"headers\":true,\"no_responders\":true}\r\nSUB in 1\r\nSUB push 2\r\n";
     say(&mut world, hello);
@@ -44,7 +46,7 @@ fn with_servers(servers: &[&str]) -> World {
 }
 
 pub(super) fn say(world: &mut World, text: &str) {
-    world.give(&Input::Bytes { client: "c".to_owned(), bytes: text.into() }).unwrap();
+    world.try_apply_input(&Input::Bytes { client: "c".to_owned(), bytes: text.into() }).unwrap();
     pass(world, Span::millis(20));
 }
 
@@ -107,8 +109,8 @@ fn use_it(world: &mut World) {
     }
     pass(world, Span::secs(10));
     let process = "main/n1".to_owned();
-    world.give(&CRASH.at(process.clone())).unwrap();
-    world.give(&Input::Restart { process }).unwrap();
+    world.try_apply_input(&CRASH.at(process.clone())).unwrap();
+    world.try_apply_input(&Input::Restart { process }).unwrap();
     pass(world, Span::secs(3));
     api(world, "STREAM.PURGE.S", "");
 }

@@ -8,12 +8,12 @@ fn traces(text: String, headers: &[(&str, &str)]) -> Vec<crate::nats::Message> {
     let mut world = one_order();
     let call = |client: &str, call| Input::Call { client: client.to_owned(), call };
     let subscribe = Call::Subscribe { subject: "t".to_owned(), queue: None, max: None };
-    world.give(&call("audit", subscribe)).unwrap();
+    world.try_apply_input(&call("audit", subscribe)).unwrap();
     world.run_until(world.now() + Span::secs(1));
     let named = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
     let headers = [("Nats-Trace-Dest", "t")].iter().chain(headers).map(named).collect();
     let message = Draft { subject: "a".to_owned(), reply: None, headers, text };
-    world.give(&call("checkout", Call::Publish { message, count: 1 })).unwrap();
+    world.try_apply_input(&call("checkout", Call::Publish { message, count: 1 })).unwrap();
     world.run_until(world.now() + Span::secs(1));
     let audit = world.client(world.process("audit").unwrap()).unwrap();
     let (_, op) = audit.ops().last().unwrap();

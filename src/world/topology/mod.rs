@@ -17,7 +17,7 @@ use crate::server::ServerSettings;
 pub use cluster_link::{ClusterLink, LinkKind};
 
 /// The maximum number of servers in a cluster.
-pub(super) const MOST_SERVERS: usize = 5;
+pub(super) const MAX_SERVERS: usize = 5;
 
 /// A world before it starts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -285,7 +285,7 @@ impl Topology {
         let mut clusters = BTreeSet::new();
         for cluster in &self.clusters {
             unique(&mut clusters, "cluster", &cluster.name)?;
-            if !(1..=MOST_SERVERS).contains(&cluster.servers.len()) {
+            if !(1..=MAX_SERVERS).contains(&cluster.servers.len()) {
                 let (cluster, servers) = (cluster.name.clone(), cluster.servers.len());
                 return Err(TopologyError::ServerCount { cluster, servers });
             }

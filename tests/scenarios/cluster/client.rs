@@ -74,7 +74,7 @@ impl<'a> App<'a> {
     /// Starts a call without waiting for its outcome.
     pub(crate) fn start(&mut self, call: Call) -> OpId {
         let id = self.next_op();
-        self.cluster.give(&Input::Call { client: self.name.clone(), call });
+        self.cluster.apply_input(&Input::Call { client: self.name.clone(), call });
         id
     }
 
@@ -112,19 +112,19 @@ impl<'a> App<'a> {
 
     /// Crashes it.
     pub(crate) fn crash(&mut self) {
-        self.cluster.give(&CRASH.at(self.name.clone()));
+        self.cluster.apply_input(&CRASH.at(self.name.clone()));
     }
 
     pub(crate) fn restart(&mut self) {
-        self.cluster.give(&Input::Restart { process: self.name.clone() });
+        self.cluster.apply_input(&Input::Restart { process: self.name.clone() });
     }
 
     pub(crate) fn freeze(&mut self) {
-        self.cluster.give(&PAUSE.at(self.name.clone()));
+        self.cluster.apply_input(&PAUSE.at(self.name.clone()));
     }
 
     pub(crate) fn resume(&mut self) {
-        self.cluster.give(&Input::Resume { process: self.name.clone() });
+        self.cluster.apply_input(&Input::Resume { process: self.name.clone() });
     }
 
     /// Makes a call and returns the time until the answer.
@@ -207,7 +207,7 @@ impl<'a> App<'a> {
     /// Sets an option of its behaviour.
     pub(crate) fn set(&mut self, knob: &str, value: &str) {
         let (client, knob, value) = (self.name.clone(), knob.to_owned(), value.to_owned());
-        self.cluster.give(&Input::SetKnob { client, knob, value });
+        self.cluster.apply_input(&Input::SetKnob { client, knob, value });
     }
 
     /// Begins an operation on a bucket or an object store.

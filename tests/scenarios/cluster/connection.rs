@@ -63,7 +63,7 @@ impl Cluster {
         let (cluster, server) = server.split_once('/').unwrap_or((first, server));
         let (wire, name) = (self.wires.len(), format!("wire-{}", self.wires.len()));
         let spec = ClientSpec::wire(&name, cluster, Some(server));
-        self.give(&Input::AddClient(spec));
+        self.apply_input(&Input::AddClient(spec));
         self.wires.push((name, 0));
         self.pass(Span::millis(5));
         Wire(wire)
@@ -78,7 +78,7 @@ impl Cluster {
 impl Connection<'_> {
     pub(crate) fn say(&mut self, text: &str) {
         let client = self.cluster.wires[self.wire].0.clone();
-        self.cluster.give(&Input::Bytes { client, bytes: text.as_bytes().to_vec() });
+        self.cluster.apply_input(&Input::Bytes { client, bytes: text.as_bytes().to_vec() });
     }
 
     /// Sends this and returns what the server sends within a second, as on the wire but without INFO.
@@ -109,8 +109,8 @@ impl Connection<'_> {
         let (name, read) = &mut self.cluster.wires[self.wire];
         *read = 0;
         let process = name.clone();
-        self.cluster.give(&CRASH.at(process.clone()));
-        self.cluster.give(&Input::Restart { process });
+        self.cluster.apply_input(&CRASH.at(process.clone()));
+        self.cluster.apply_input(&Input::Restart { process });
         self.cluster.pass(Span::millis(100));
     }
 

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use windtunnel::client::{Call, Client};
 use windtunnel::kernel::{EventId, EventKind, Span};
 use windtunnel::server::{ConsumerNote, Note as ServerNote};
-use windtunnel::world::check::{Leaders, Settled, Violation, copies_agree, logs_match};
+use windtunnel::world::check::{ConfirmedAcks, Leaders, Violation, logs_match, replicas_agree};
 use windtunnel::world::{self, ClientSpec, Event, Fault, Input, Note, Role, Topology, World};
 
 pub(crate) use client::{App, Operation, body};
@@ -36,7 +36,7 @@ pub(crate) struct Cluster {
     pub(crate) world: World,
     leaders: Leaders,
     /// The messages whose acknowledgement was confirmed to a client.
-    pub(crate) settled: Settled,
+    pub(crate) settled: ConfirmedAcks,
     /// The connections from outside: the client's name, and the number of server operations that were read.
     wires: Vec<(String, usize)>,
     /// For each application the event up to which its operations were read.
@@ -63,7 +63,7 @@ impl Cluster {
         Self {
             world: World::new(topology).unwrap(),
             leaders: Leaders::default(),
-            settled: Settled::default(),
+            settled: ConfirmedAcks::default(),
             wires: Vec::new(),
             sent: BTreeMap::new(),
             subscriptions: 0,
@@ -96,13 +96,13 @@ impl Cluster {
         Server::new(self, name)
     }
 
-    pub(crate) fn give(&mut self, input: &Input) {
-        self.world.give(input).unwrap();
+    pub(crate) fn apply_input(&mut self, input: &Input) {
+        self.world.try_apply_input(input).unwrap();
     }
 
     /// Ends all faults.
     pub(crate) fn heal(&mut self) {
-        self.give(&Input::HealAll);
+        self.apply_input(&Input::HealAll);
     }
 
     /// Lets time pass.
@@ -116,7 +116,7 @@ impl Cluster {
         self.leaders.watch(&self.world)?;
         self.settled.watch(&self.world)?;
         logs_match(&self.world)?;
-        copies_agree(&self.world)
+        replicas_agree(&self.world)
     }
 
     /// Returns the server that leads a stream of the first cluster.

@@ -23,36 +23,36 @@ impl<'a> Server<'a> {
         Self { cluster, process }
     }
 
-    fn give(self, input: impl FnOnce(String) -> Input) {
-        self.cluster.give(&input(self.process));
+    fn apply_input(self, input: impl FnOnce(String) -> Input) {
+        self.cluster.apply_input(&input(self.process));
     }
 
     /// Crashes it.
     pub(crate) fn crash(self) {
-        self.give(|process| CRASH.at(process));
+        self.apply_input(|process| CRASH.at(process));
     }
 
     /// Shuts it down in an orderly way.
     pub(crate) fn stop(self) {
-        self.give(|process| STOP.at(process));
+        self.apply_input(|process| STOP.at(process));
     }
 
     pub(crate) fn restart(self) {
-        self.give(|process| Input::Restart { process });
+        self.apply_input(|process| Input::Restart { process });
     }
 
     /// Cuts its power: messages that were not flushed to its disk are lost.
     pub(crate) fn cut_power(self) {
-        self.give(|process| POWER_CUT.at(process));
+        self.apply_input(|process| POWER_CUT.at(process));
     }
 
     /// Makes each write to its disk take this long.
     pub(crate) fn slow_disk(self, latency: Span) {
-        self.give(|process| SLOW_DISK.lasting(process, latency));
+        self.apply_input(|process| SLOW_DISK.lasting(process, latency));
     }
 
     /// Sets its clock ahead by this much.
     pub(crate) fn clock_ahead(self, by: Span) {
-        self.give(|process| CLOCK.lasting(process, by));
+        self.apply_input(|process| CLOCK.lasting(process, by));
     }
 }

@@ -87,7 +87,7 @@ fn console() {
         for line in text.lines().take(12) {
             let _ = session.complete(line, &world);
             for input in session.enter(line, &world) {
-                world.give(&input).unwrap();
+                world.try_apply_input(&input).unwrap();
             }
             session.run(&mut world, Span::millis(300));
             let Some(entry) = session.entries().last() else { continue };
@@ -95,7 +95,7 @@ fn console() {
             assert_ne!(output.state, State::NotYet, "{line}");
             understood |= output.state != State::Failed;
             for input in session.interrupt(&world) {
-                world.give(&input).unwrap();
+                world.try_apply_input(&input).unwrap();
             }
             if let Some(topology) = session.take_beginning() {
                 world = World::new(topology).unwrap();

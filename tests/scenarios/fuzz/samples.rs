@@ -120,7 +120,7 @@ pub(super) fn links() -> Vec<Vec<u8>> {
                 at: world.now(),
                 input: input.clone(),
             });
-            let _ = world.give(&input);
+            let _ = world.try_apply_input(&input);
             world.run_until(world.now() + Span::millis(50));
         }
         samples.push(unpacked(&Link::new(scene, &inputs, &world).encode()));

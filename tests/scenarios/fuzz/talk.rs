@@ -24,7 +24,9 @@ impl Talk {
         let cluster = topology.clusters[0].name.clone();
         let server = topology.clusters[0].servers[0].clone();
         let mut world = World::new(topology).unwrap();
-        world.give(&Input::AddClient(ClientSpec::wire("c", &cluster, Some(&server)))).unwrap();
+        world
+            .try_apply_input(&Input::AddClient(ClientSpec::wire("c", &cluster, Some(&server))))
+            .unwrap();
         // Gives the groups time to elect a leader.
         pass(&mut world, Span::secs(10));
         let mut talk = Self { world };
@@ -40,19 +42,19 @@ impl Talk {
 
     /// Sends these bytes. If the server closes the connection, the client reconnects.
     pub(super) fn say(&mut self, bytes: &[u8]) {
-        self.give(Input::Bytes { client: "c".to_owned(), bytes: bytes.to_vec() });
+        self.apply_input(Input::Bytes { client: "c".to_owned(), bytes: bytes.to_vec() });
         pass(&mut self.world, Span::millis(20));
         let process = self.world.process("c").unwrap();
         if self.world.wire(process).unwrap().is_closed() {
-            self.give(CRASH.at("c"));
-            self.give(Input::Restart { process: "c".to_owned() });
-            self.give(Input::Bytes { client: "c".to_owned(), bytes: HELLO.to_vec() });
+            self.apply_input(CRASH.at("c"));
+            self.apply_input(Input::Restart { process: "c".to_owned() });
+            self.apply_input(Input::Bytes { client: "c".to_owned(), bytes: HELLO.to_vec() });
             pass(&mut self.world, Span::millis(20));
         }
     }
 
-    fn give(&mut self, input: Input) {
-        self.world.give(&input).unwrap();
+    fn apply_input(&mut self, input: Input) {
+        self.world.try_apply_input(&input).unwrap();
     }
 
     /// Lets some time pass, and restarts the servers. Returns whether JetStream has fulfilled any request.
@@ -69,8 +71,8 @@ impl Talk {
         pass(&mut self.world, Span::secs(5));
         let servers = self.world.servers().map(|(id, ..)| self.world.name(id).to_owned());
         for process in servers.collect::<Vec<_>>() {
-            self.give(CRASH.at(process.clone()));
-            self.give(Input::Restart { process });
+            self.apply_input(CRASH.at(process.clone()));
+            self.apply_input(Input::Restart { process });
         }
         pass(&mut self.world, Span::secs(5));
         assert!(self.world.servers().all(|(_, state, _)| state == ProcState::Up));

@@ -19,7 +19,7 @@ fn hub() -> Topology {
 fn typed(cluster: &mut Cluster, session: &mut Session, line: &str) -> String {
     let world = &mut cluster.world;
     for input in session.enter(line, world) {
-        world.give(&input).unwrap();
+        world.try_apply_input(&input).unwrap();
     }
     session.run(world, Span::secs(20));
     let output = session.render(session.entries().last().unwrap(), world);

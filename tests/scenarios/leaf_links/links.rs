@@ -158,18 +158,18 @@ fn links_between_clusters_can_be_cut_slowed_and_blocked_by_the_names_of_the_clus
     assert_eq!(heard(&mut clusters, 30), 1);
     let (a, b) = ("edge".to_owned(), "hub".to_owned());
     let spec = LinkSpec::latency(Span::millis(150));
-    clusters.give(&Input::Link { a: a.clone(), b: b.clone(), spec });
+    clusters.apply_input(&Input::Link { a: a.clone(), b: b.clone(), spec });
     assert_eq!((heard(&mut clusters, 140), heard(&mut clusters, 140)), (0, 1));
     clusters.pass(Span::secs(1));
     clusters.wire(hub).received();
-    clusters.give(&CUT.between(a.clone(), b.clone()));
+    clusters.apply_input(&CUT.between(a.clone(), b.clone()));
     assert_eq!(heard(&mut clusters, 5_000), 0);
-    clusters.give(&Input::Heal { a: a.clone(), b: b.clone() });
+    clusters.apply_input(&Input::Heal { a: a.clone(), b: b.clone() });
     clusters.pass(Span::secs(3));
     assert_eq!(heard(&mut clusters, 1_000), 1);
-    clusters.give(&BLOCK.between(a.clone(), b.clone()));
+    clusters.apply_input(&BLOCK.between(a.clone(), b.clone()));
     assert_eq!(heard(&mut clusters, 5_000), 0);
-    clusters.give(&Input::Heal { a, b });
+    clusters.apply_input(&Input::Heal { a, b });
     clusters.pass(Span::secs(1));
     assert_eq!(clusters.wire(hub).received().len(), 1);
 }

@@ -9,7 +9,7 @@ use crate::console::plan::run::describe_failure;
 use crate::console::plan::stream::is_token;
 use crate::console::plan::{OpView, Run, ScriptResult, Stop};
 use crate::kernel::Span;
-use crate::nats::api::response::Purged;
+use crate::nats::api::response::StreamPurgeResponse;
 use crate::nats::api::{AckPolicy, ConsumerConfig, ConsumerInfo, to_json_text};
 
 use super::{Bench, MOST, sleep_text};
@@ -242,7 +242,8 @@ fn create_consumer(run: &mut Run<'_>, line: &Invocation, stream: &str, batch: i6
 pub(super) fn purge(run: &mut Run<'_>, line: &Invocation, stream: &str) -> ScriptResult {
     if line.on("purge") {
         run.log(run.at(), "Purging the stream");
-        let purged: Result<Purged, String> = run.api(&format!("STREAM.PURGE.{stream}"), "")?;
+        let purged: Result<StreamPurgeResponse, String> =
+            run.api(&format!("STREAM.PURGE.{stream}"), "")?;
         run.check(&format!("purging stream '{stream}'"), purged)?;
     }
     Ok(())

@@ -7,7 +7,7 @@ use crate::console::plan::Invocation;
 use crate::console::plan::differences::print_differences;
 use crate::console::plan::stream::{confirm, is_token};
 use crate::console::plan::{Run, ScriptResult};
-use crate::nats::api::response::Success;
+use crate::nats::api::response::SuccessResponse;
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, to_json_text};
 use crate::nats::subject;
 
@@ -101,7 +101,7 @@ pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let (Some(stream), Some(name)) = names else {
         return Err(run.fail("--force requires a stream and consumer name"));
     };
-    let removed: Result<Success, String> =
+    let removed: Result<SuccessResponse, String> =
         run.api(&format!("CONSUMER.DELETE.{stream}.{name}"), "")?;
     run.check("", removed)?;
     run.hint(format!("Consumer {stream} > {name} was removed. (The real CLI prints nothing.)"));

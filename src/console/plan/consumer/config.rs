@@ -4,7 +4,7 @@ use crate::console::format::ibytes;
 use crate::console::plan::Invocation;
 use crate::kernel::{Span, Time};
 use crate::nats::api::{
-    AckPolicy, ConsumerConfig, DeliverPolicy, Moment, PriorityPolicy, ReplayPolicy,
+    AckPolicy, ClientTime, ConsumerConfig, DeliverPolicy, PriorityPolicy, ReplayPolicy,
 };
 use crate::nats::time::parse_duration;
 
@@ -180,8 +180,8 @@ fn start(config: &mut ConsumerConfig, text: &str, now: Time) -> Result<(), Strin
 }
 
 /// Returns the time this many nanoseconds ago, but not before the world's beginning.
-fn before(now: Time, ago: u64) -> Moment {
-    Moment::from(Time(now.nanos().saturating_sub(ago)))
+fn before(now: Time, ago: u64) -> ClientTime {
+    ClientTime::from(Time(now.nanos().saturating_sub(ago)))
 }
 
 /// Sets the waits between redeliveries as `--backoff linear` does: equal steps from the shortest towards the
@@ -235,13 +235,13 @@ fn groups(config: &mut ConsumerConfig, line: &Invocation) -> Result<(), String> 
 }
 
 /// Reads the end of a pause: a date and time of day, or a duration from now.
-pub(super) fn moment(text: &str, now: Time) -> Result<Moment, String> {
+pub(super) fn moment(text: &str, now: Time) -> Result<ClientTime, String> {
     let date = text.split_once(' ').map(|(day, time)| format!("{day}T{time}Z"));
-    if let Some(moment) = Moment::parse(date.as_deref().unwrap_or(text)) {
+    if let Some(moment) = ClientTime::parse(date.as_deref().unwrap_or(text)) {
         return Ok(moment);
     }
     match parse_duration(text) {
-        Some(nanos) => Ok(Moment::from(now + Span(nanos))),
+        Some(nanos) => Ok(ClientTime::from(now + Span(nanos))),
         None => Err("could not parse the pause time as either timestamp or duration".to_owned()),
     }
 }

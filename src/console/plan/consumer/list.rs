@@ -9,7 +9,9 @@ use crate::console::plan::stream_list::{Leaders, members};
 use crate::console::plan::{Run, ScriptResult};
 use crate::console::table::{Cell, Table};
 use crate::kernel::Span;
-use crate::nats::api::{ConsumerInfo, ConsumerList, ConsumerNames, Stamp, to_json_text};
+use crate::nats::api::{
+    ConsumerInfo, ConsumerListResponse, ConsumerNamesResponse, ServerTime, to_json_text,
+};
 
 use super::pick_stream;
 use super::show::acks;
@@ -41,7 +43,7 @@ pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
             date(info.created).into(),
             info.num_ack_pending.into(),
             info.num_pending.into(),
-            ago(now, info.delivered.last_active.unwrap_or(Stamp::NONE)).into(),
+            ago(now, info.delivered.last_active.unwrap_or(ServerTime::NONE)).into(),
         ]);
     }
     run.print_all(table.lines());
@@ -72,7 +74,7 @@ fn matches(info: &ConsumerInfo, line: &Invocation) -> bool {
         let most = line.number(flag).and_then(|n| u64::try_from(n).ok()).filter(|n| *n > 0);
         most.is_none_or(|most| value < most)
     };
-    let older = |flag, at: Stamp| {
+    let older = |flag, at: ServerTime| {
         let least = line.span(flag).filter(|span| *span > Span::ZERO);
         least.is_none_or(|least| match (at.0, info.ts.0) {
             (Some(at), Some(now)) => now.since(at) > least,
@@ -89,7 +91,7 @@ fn matches(info: &ConsumerInfo, line: &Invocation) -> bool {
         && below("waiting", info.num_waiting)
         && below("ack-pending", info.num_ack_pending)
         && below("pending", info.num_pending)
-        && older("idle", info.delivered.last_active.unwrap_or(Stamp::NONE))
+        && older("idle", info.delivered.last_active.unwrap_or(ServerTime::NONE))
         && older("created", info.created)
         && replicas.is_none_or(|most| cluster.replicas.len() < most)
         && line.text("leader").is_none_or(|leader| cluster.leader == leader)
@@ -157,7 +159,7 @@ pub(crate) fn report(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 fn names(run: &mut Run<'_>, stream: &str) -> ScriptResult<Vec<String>> {
     let mut names: Vec<String> = Vec::new();
     loop {
-        let page: Result<ConsumerNames, String> =
+        let page: Result<ConsumerNamesResponse, String> =
             run.api(&format!("CONSUMER.NAMES.{stream}"), offset(names.len()))?;
         let page = run.check("could not load Consumers", page)?;
         let last = page.consumers.is_empty();
@@ -172,7 +174,7 @@ fn names(run: &mut Run<'_>, stream: &str) -> ScriptResult<Vec<String>> {
 fn all(run: &mut Run<'_>, stream: &str) -> ScriptResult<Vec<ConsumerInfo>> {
     let mut consumers: Vec<ConsumerInfo> = Vec::new();
     loop {
-        let page: Result<ConsumerList, String> =
+        let page: Result<ConsumerListResponse, String> =
             run.api(&format!("CONSUMER.LIST.{stream}"), offset(consumers.len()))?;
         let page = run.check("could not load Consumers", page)?;
         let last = page.consumers.is_empty();

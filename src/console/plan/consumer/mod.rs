@@ -10,7 +10,7 @@ pub(crate) mod take;
 use crate::console::format::quoted;
 use crate::console::plan::Invocation;
 use crate::console::suggest::nearest;
-use crate::nats::api::{ConsumerInfo, ConsumerNames, StreamInfo};
+use crate::nats::api::{ConsumerInfo, ConsumerNamesResponse, StreamInfo};
 
 use super::stream::{is_token, pick_named};
 use super::{Run, ScriptResult};
@@ -34,7 +34,8 @@ pub(super) fn pick(run: &mut Run<'_>, line: &Invocation) -> ScriptResult<Consume
         return Ok(info);
     }
     let stream = pick_stream(run, line)?.config.name.clone();
-    let names: Result<ConsumerNames, String> = run.api(&format!("CONSUMER.NAMES.{stream}"), "")?;
+    let names: Result<ConsumerNamesResponse, String> =
+        run.api(&format!("CONSUMER.NAMES.{stream}"), "")?;
     let known = run.check("could not select Consumer", names)?.consumers;
     if known.iter().any(|known| known == name) {
         let again = load(run, &stream, name)?;

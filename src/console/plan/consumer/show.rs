@@ -5,8 +5,8 @@ use crate::console::format::{comma, date_time, duration, go_time};
 use crate::console::plan::show::{ago, own_metadata, server_metadata};
 use crate::kernel::Span;
 use crate::nats::api::{
-    AckPolicy, ClusterInfo, ConsumerConfig, ConsumerInfo, DeliverPolicy, Moment, PriorityPolicy,
-    ReplayPolicy, SequenceInfo, Stamp,
+    AckPolicy, ClientTime, ClusterInfo, ConsumerConfig, ConsumerInfo, DeliverPolicy,
+    PriorityPolicy, ReplayPolicy, SequenceInfo, ServerTime,
 };
 use crate::nats::time::{go_duration, utc, utc_unix};
 
@@ -242,7 +242,7 @@ fn state(block: &mut Columns, info: &ConsumerInfo) {
     }
 }
 
-fn sequences(at: &SequenceInfo, what: &str, now: Stamp) -> String {
+fn sequences(at: &SequenceInfo, what: &str, now: ServerTime) -> String {
     let numbers = format!(
         "Consumer sequence: {} Stream sequence: {}",
         comma(at.consumer_seq.into()),
@@ -255,7 +255,7 @@ fn sequences(at: &SequenceInfo, what: &str, now: Stamp) -> String {
 }
 
 /// Formats a moment as date and time of day.
-pub(super) fn date(moment: &Moment) -> String {
+pub(super) fn date(moment: &ClientTime) -> String {
     date_time(utc_unix(moment.unix_ns()))
 }
 

@@ -8,8 +8,8 @@ use crate::console::plan::cluster::{preferred, watch_election};
 use crate::console::plan::stream::confirm;
 use crate::console::plan::{Run, ScriptResult};
 use crate::kernel::Span;
-use crate::nats::api::response::{Nothing, Success};
-use crate::nats::api::{ConsumerPaused, Moment, PriorityPolicy, to_json_text};
+use crate::nats::api::response::{EmptyResponse, SuccessResponse};
+use crate::nats::api::{ClientTime, ConsumerPauseResponse, PriorityPolicy, to_json_text};
 use crate::nats::time::utc;
 
 use super::config::moment;
@@ -39,7 +39,7 @@ pub(crate) fn pause(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
             let until = moment(text, run.at());
             run.check("", until)?
         }
-        None => Moment::from(run.at() + PAUSE),
+        None => ClientTime::from(run.at() + PAUSE),
     };
     confirm(run, line)?;
     let (stream, name) = (&info.stream_name, &info.name);
@@ -76,14 +76,14 @@ fn send_pause(
     run: &mut Run<'_>,
     stream: &str,
     name: &str,
-    until: Option<&Moment>,
-) -> ScriptResult<ConsumerPaused> {
+    until: Option<&ClientTime>,
+) -> ScriptResult<ConsumerPauseResponse> {
     #[derive(Serialize)]
     struct Body<'a> {
-        pause_until: &'a Moment,
+        pause_until: &'a ClientTime,
     }
     let body = until.map(|pause_until| to_json_text(&Body { pause_until })).unwrap_or_default();
-    let paused: Result<ConsumerPaused, String> =
+    let paused: Result<ConsumerPauseResponse, String> =
         run.api(&format!("CONSUMER.PAUSE.{stream}.{name}"), body)?;
     run.check("", paused)
 }
@@ -112,7 +112,7 @@ pub(crate) fn unpin(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     };
     confirm(run, line)?;
     let (stream, name) = (&info.stream_name, &info.name);
-    let done: Result<Nothing, String> =
+    let done: Result<EmptyResponse, String> =
         run.api(&format!("CONSUMER.UNPIN.{stream}.{name}"), to_json_text(&Body { group }))?;
     run.check("", done)?;
     let client = info.priority_groups.iter().find(|state| state.group == group);
@@ -139,7 +139,7 @@ pub(crate) fn step_down(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.at(),
         format!("Requesting leader step down of {} in a {peers} peer RAFT group", quoted(&leader)),
     );
-    let done: Result<Success, String> =
+    let done: Result<SuccessResponse, String> =
         run.api(&format!("CONSUMER.LEADER.STEPDOWN.{stream}.{name}"), preferred(line))?;
     run.check("", done)?;
     let mut last = info;

@@ -7,7 +7,7 @@ pub(crate) mod read;
 use crate::client::kv::{Entry, KvError, KvResult, Op, OpKind};
 use crate::client::{Call, Outcome};
 use crate::console::plan::Invocation;
-use crate::nats::api::{ApiError, Stamp, StreamInfo};
+use crate::nats::api::{ApiError, ServerTime, StreamInfo};
 
 use super::run::describe_failure;
 use super::show::date;
@@ -115,7 +115,7 @@ fn status<'a>(run: &mut Run<'a>, line: &Invocation) -> ScriptResult<&'a StreamIn
 
 /// Returns the time when an entry was stored.
 fn created(entry: &Entry) -> String {
-    date(Stamp(entry.created))
+    date(ServerTime(entry.created))
 }
 
 /// Fails unless the line has `--force`: this console cannot ask for confirmation.

@@ -8,7 +8,7 @@ use crate::console::format::comma;
 use crate::console::plan::Invocation;
 use crate::console::table::{Cell, Table};
 use crate::console::width::{head, tail};
-use crate::nats::api::response::encoded;
+use crate::nats::api::response::encode_base64;
 
 use super::super::subscribe::{end, shown};
 use super::super::{Run, ScriptResult};
@@ -53,7 +53,11 @@ fn is_plain(value: &[u8]) -> bool {
 
 /// Returns a value as text, in base64 if it is not plain ASCII.
 pub(super) fn value(entry: &Entry) -> String {
-    if is_plain(&entry.value) { entry.text() } else { encoded(&entry.value).unwrap_or_default() }
+    if is_plain(&entry.value) {
+        entry.text()
+    } else {
+        encode_base64(&entry.value).unwrap_or_default()
+    }
 }
 
 /// `nats kv history`

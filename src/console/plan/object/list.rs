@@ -10,7 +10,7 @@ use crate::console::plan::stream_list::all;
 use crate::console::plan::subscribe::{end, shown};
 use crate::console::plan::{Run, ScriptResult};
 use crate::console::table::Table;
-use crate::nats::api::Stamp;
+use crate::nats::api::ServerTime;
 
 use super::bucket::print_bucket;
 use super::{done, failed, op, show, tried};
@@ -55,7 +55,7 @@ pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     }
     let mut table = Table::new("Bucket Contents", &["Name", "Size", "Time"]);
     for (info, at) in found {
-        let when = date(Stamp::from(at));
+        let when = date(ServerTime::from(at));
         table.row(vec![info.name.as_str().into(), ibytes(info.size).into(), when.into()]);
     }
     run.print_all(table.lines());
@@ -103,7 +103,7 @@ pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         else {
             continue;
         };
-        let at = date(Stamp::from(told.stored));
+        let at = date(ServerTime::from(told.stored));
         let ObjectInfo { bucket, name, size, chunks, .. } = &info;
         run.print(if info.deleted {
             format!("[{at}] DEL {bucket} > {name}")

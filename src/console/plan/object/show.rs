@@ -5,7 +5,7 @@ use crate::console::columns::Columns;
 use crate::console::format::{comma, ibytes};
 use crate::console::plan::show::{bucket_cluster, date, own_metadata, storage};
 use crate::kernel::{Span, Time};
-use crate::nats::api::{Stamp, StreamInfo};
+use crate::nats::api::{ServerTime, StreamInfo};
 use crate::nats::time::go_duration;
 
 /// Returns the block of a bucket.
@@ -42,7 +42,7 @@ pub(super) fn object(info: &ObjectInfo, at: Time) -> Vec<String> {
     let mut block = Columns::new(format!("Object information for {} > {}", info.bucket, info.name));
     block.row_if_any("Description", info.description.as_deref().unwrap_or_default());
     block.row("Size", ibytes(info.size));
-    block.row("Modification Time", date(Stamp::from(at)));
+    block.row("Modification Time", date(ServerTime::from(at)));
     block.row("Chunks", comma(info.chunks.into()));
     if let Some(digest) = &info.digest {
         block.row("Digest", format!("SHA-256 {}", hex(digest).unwrap_or_default()));

@@ -106,7 +106,7 @@ fn a_pause_stops_deliveries_and_nothing_else() {
     let mut bench = Bench::led(r#"{"ack_policy":"explicit","ack_wait":1000000000}"#, &["s.a"]);
     bench.pull("in", "1");
     bench.take();
-    let until = crate::nats::api::Moment::from(Time::ZERO + Span::secs(5));
+    let until = crate::nats::api::ClientTime::from(Time::ZERO + Span::secs(5));
     let config = super::super::with_pause(bench.consumer.config(), Some(&until));
     bench.with(|consumer, cx| consumer.reconfigure(cx, Arc::new(config)));
     expect(&mut bench, &["PAUSE true"]);

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use super::*;
 use crate::kernel::{Rng, Span};
 use crate::nats::Headers;
-use crate::nats::api::{CreateRequest, Storage};
+use crate::nats::api::{Storage, StreamCreateRequest};
 
 /// A stream with one replica, and its leader.
 #[derive(Clone)]
@@ -37,7 +37,7 @@ fn config(change: impl FnOnce(&mut StreamConfig)) -> StreamConfig {
     config.storage = Storage::Memory;
     change(&mut config);
     let limits = Limits { clustered: true, memory: 1 << 30, storage: 1 << 30 };
-    normalise(CreateRequest { config, pedantic: false }, limits, &|_| None).unwrap()
+    normalise(StreamCreateRequest { config, pedantic: false }, limits, &|_| None).unwrap()
 }
 
 fn message(subject: &str, headers: &[(&str, &str)], payload: &str) -> Message {

@@ -25,7 +25,7 @@ impl Table {
         let mut inputs = typed.inputs;
         for _ in 0..100_000 {
             for input in inputs {
-                self.world.give(&input).unwrap_or_else(|why| panic!("{line}: {why}"));
+                self.world.try_apply_input(&input).unwrap_or_else(|why| panic!("{line}: {why}"));
             }
             inputs = session.poll(&self.world);
             let entry = typed.entry.and_then(|entry| session.entries().get(entry));

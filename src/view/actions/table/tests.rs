@@ -32,7 +32,7 @@ fn line(world: &World, entity: &Entity, label: &str) -> String {
 fn run(world: &mut World, line: &str) -> (State, String) {
     let mut session = Session::new(TYPIST);
     for input in session.enter(line, world) {
-        world.give(&input).unwrap();
+        world.try_apply_input(&input).unwrap();
     }
     session.run(world, Span::secs(20));
     let output = session.render(session.entries().last().unwrap(), world);

@@ -9,7 +9,7 @@ use crate::view::base::entity::Entity;
 use crate::view::base::traffic_class::is_error;
 use crate::view::query::stream_content::newest;
 use crate::world::Note;
-use crate::world::bucket::Place;
+use crate::world::bucket::SubjectKind;
 
 use super::app::is_app;
 use super::call::AppCall;
@@ -97,7 +97,7 @@ fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Template<'a>> {
 
 /// Returns the error code of the last answer.
 fn refusal(answers: &[Message]) -> Option<u16> {
-    Some(ApiError::in_answer(&answers.last()?.payload)?.code)
+    Some(ApiError::in_response(&answers.last()?.payload)?.code)
 }
 
 /// Returns whether a server has had such a note since a time.
@@ -217,8 +217,8 @@ fn bucket<'a>(
         }
         Ok(kv::KvResult::Entry(entry)) => {
             let words = [me, key, Word::Value(&entry.value), Word::Number(entry.revision)];
-            let is_newer = |subject: &str| match Place::of(subject) {
-                Some(Place::Key { bucket, key }) => bucket == op.bucket && key == op.key,
+            let is_newer = |subject: &str| match SubjectKind::of(subject) {
+                Some(SubjectKind::Key { bucket, key }) => bucket == op.bucket && key == op.key,
                 _ => false,
             };
             let is_old = cx.names().world().streams().iter().any(|view| {

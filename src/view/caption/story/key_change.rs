@@ -3,7 +3,7 @@
 use crate::client::Draft;
 use crate::client::kv::{Op, OpKind, Operation};
 use crate::nats::LAST_SUBJECT_SEQUENCE;
-use crate::world::bucket::Place;
+use crate::world::bucket::SubjectKind;
 
 use super::words::Word;
 use super::{Template, template};
@@ -27,7 +27,7 @@ impl<'a> KeyChange<'a> {
 
     /// Returns the change that a message published by hand makes; none if it is not for a key.
     pub(super) fn of_draft(draft: &'a Draft) -> Option<Self> {
-        let Place::Key { key, .. } = Place::of(&draft.subject)? else { return None };
+        let SubjectKind::Key { key, .. } = SubjectKind::of(&draft.subject)? else { return None };
         let header = |name: &str| {
             let found = draft.headers.iter().find(|(other, _)| other == name);
             found.map(|(_, value)| value.as_str())

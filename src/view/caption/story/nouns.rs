@@ -1,6 +1,6 @@
 //! Everyday names for messages: an order, a task, a change of a key, a chunk of an object.
 
-use crate::world::bucket::Place;
+use crate::world::bucket::SubjectKind;
 
 /// The names of messages, by a token of their subject.
 const NOUNS: [(&str, &str); 4] =
@@ -8,10 +8,10 @@ const NOUNS: [(&str, &str); 4] =
 
 /// Returns the everyday name of a message with this subject: "order", "change", "chunk".
 pub(super) fn noun(subject: &str) -> &'static str {
-    match Place::of(subject) {
-        Some(Place::Key { .. }) => "change",
-        Some(Place::Meta { .. }) => "description",
-        Some(Place::Chunk { .. }) => "chunk",
+    match SubjectKind::of(subject) {
+        Some(SubjectKind::Key { .. }) => "change",
+        Some(SubjectKind::Meta { .. }) => "description",
+        Some(SubjectKind::Chunk { .. }) => "chunk",
         None => {
             let known = |token| NOUNS.iter().find(|(word, _)| *word == token);
             subject.split('.').find_map(known).map_or("message", |(_, noun)| noun)

@@ -12,7 +12,7 @@ use crate::server::{Frame, Note, Removal, RouteOp};
 use crate::view::caption::note::has_resigned;
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content::newest;
-use crate::world::bucket::{Place, Revision};
+use crate::world::bucket::{Revision, SubjectKind};
 
 use super::call::{AppCall, is_routine};
 use super::nouns::noun;
@@ -156,19 +156,19 @@ fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Tem
     // If there are several clusters, it is enough that the stream takes it.
     let is_alone = cx.names().world().topology().clusters.len() == 1;
     let by_majority = if is_alone { 72 } else { 30 };
-    match Place::of(&message.subject) {
-        Some(Place::Key { .. }) if Revision::of(message).reason().is_some() => {
+    match SubjectKind::of(&message.subject) {
+        Some(SubjectKind::Key { .. }) if Revision::of(message).reason().is_some() => {
             let text = "expired|{} has expired, and {} stores a marker in its place";
             template(86, text, &[Word::Name(&message.subject), of])
         }
-        Some(Place::Key { .. }) if copies == 1 => {
+        Some(SubjectKind::Key { .. }) if copies == 1 => {
             template(68, "stored|{} stores the change as revision {}", &[of, revision])
         }
-        Some(Place::Key { .. }) => {
+        Some(SubjectKind::Key { .. }) => {
             let text = "stored|{} of {} servers have the change, so it is stored as revision {}";
             template(by_majority, text, &[most, all, revision])
         }
-        Some(Place::Chunk { .. }) => {
+        Some(SubjectKind::Chunk { .. }) => {
             let view = cx.view(stream)?;
             let here = newest(view.best()?.stream).filter(|other| other.subject == message.subject);
             let (app_call, here) = (AppCall::of(cx)?, here.count() as u64);
@@ -182,7 +182,7 @@ fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Tem
             let weight = if here == all { 66 } else { 22 };
             template(weight, "chunks|{}: chunk {} of {} is stored", &words)
         }
-        Some(Place::Meta { .. }) => {
+        Some(SubjectKind::Meta { .. }) => {
             let object = Word::Name(&message.subject);
             match ObjectInfo::read(&message.payload, Dialect::Python).is_ok_and(|it| it.deleted) {
                 true => template(84, "deleted|{} is deleted", &[object]),
@@ -248,14 +248,14 @@ fn removed<'a>(
     let config = view.config()?;
     let (name, key) = (cx.stream(stream), Word::Name(subject));
     let what = if count == 1 { Word::Item(subject, seq) } else { Word::Some("", count) };
-    let place = Place::of(subject);
+    let place = SubjectKind::of(subject);
     // The message stored in the same step.
     let newer = cx.step.server_note(|note| match note {
         Note::Stored { subject, .. } => Some(&**subject),
         _ => None,
     });
     match (reason, place) {
-        (Removal::Age, Some(Place::Key { .. })) => {
+        (Removal::Age, Some(SubjectKind::Key { .. })) => {
             let old = Revision::of(cx.message(stream, seq)?);
             let words = [key, Word::Wait(old.expires(config)?.1)];
             match old.operation {
@@ -266,7 +266,7 @@ fn removed<'a>(
             }
         }
         (Removal::Age, _) => template(78, "too old|{} deletes {}: too old", &[name, what]),
-        (Removal::Rollup, Some(Place::Key { .. })) => match newer? {
+        (Removal::Rollup, Some(SubjectKind::Key { .. })) => match newer? {
             by if by == subject => {
                 let text = "purged|{} is purged, and its old values are deleted: {}";
                 template(84, text, &[key, what])
@@ -277,7 +277,7 @@ fn removed<'a>(
             }
         },
         // Every change removes the old value of a key, or an object's old description.
-        (Removal::Limit, _) if newer.is_some_and(|newer| Place::of(newer).is_some()) => None,
+        (Removal::Limit, _) if newer.is_some_and(|newer| SubjectKind::of(newer).is_some()) => None,
         (Removal::Rollup, _) => None,
         (Removal::Limit, _) if newer == Some(subject) && config.max_msgs_per_subject > 0 => {
             let most = config.max_msgs_per_subject.unsigned_abs();
@@ -296,7 +296,7 @@ fn removed<'a>(
             template(78, text, &[what, name, it])
         }
         (Removal::Consumed, _) => template(70, "removed|{} deletes {}", &[name, what]),
-        (Removal::Purged, Some(Place::Chunk { .. })) => {
+        (Removal::Purged, Some(SubjectKind::Chunk { .. })) => {
             let Call::Object(object) = &*AppCall::of(cx)?.whole().op.call else { return None };
             let object = Word::Code(&object.name);
             template(83, "removed|{} deletes the old chunks of {}", &[name, object])

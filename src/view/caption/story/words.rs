@@ -11,7 +11,7 @@ use crate::nats::Message;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{brief, escaped, short, spelled};
 use crate::view::model::caption_builder::CaptionBuilder;
-use crate::world::bucket::{Kind, Place};
+use crate::world::bucket::{BucketKind, SubjectKind};
 
 use super::Context;
 use super::nouns::{noun, numbered};
@@ -95,7 +95,8 @@ impl Word<'_> {
             Self::Alike => return out.processes(names, &cx.alike()),
             Self::Receivers => return out.processes(names, &receivers(cx)),
             Self::Plain(cluster, name) | Self::Stream(cluster, name) => {
-                let mut called = Kind::of_name(name).map_or(&***name, Kind::name).to_owned();
+                let mut called =
+                    BucketKind::of_name(name).map_or(&***name, BucketKind::name).to_owned();
                 let streams = names.world().streams();
                 if matches!(self, Self::Stream(..))
                     && streams.iter().any(|s| s.cluster != *cluster && s.name == *name)
@@ -114,9 +115,9 @@ impl Word<'_> {
                 return out.code(body["error"]["description"].as_str().unwrap_or_default());
             }
             Self::Name(subject) => {
-                return match Place::of(subject) {
-                    Some(Place::Key { key, .. }) => out.code(key),
-                    Some(Place::Meta { object, .. }) => out.code(&short(&object, VALUE)),
+                return match SubjectKind::of(subject) {
+                    Some(SubjectKind::Key { key, .. }) => out.code(key),
+                    Some(SubjectKind::Meta { object, .. }) => out.code(&short(&object, VALUE)),
                     _ => out.code(subject),
                 };
             }

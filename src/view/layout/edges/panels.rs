@@ -26,7 +26,7 @@ enum Side {
 impl Side {
     const ALL: [Self; 4] = [Self::Left, Self::Right, Self::Top, Self::Bottom];
 
-    const fn is_level(self) -> bool {
+    const fn is_caught_up(self) -> bool {
         matches!(self, Self::Left | Self::Right)
     }
 }
@@ -73,8 +73,11 @@ impl EdgeRouter<'_> {
         for one in Side::ALL {
             for other in Side::ALL {
                 let ends = [(a, one), (b, other)];
-                let rooms =
-                    if one.is_level() == other.is_level() { self.walls.len() * 2 } else { 1 };
+                let rooms = if one.is_caught_up() == other.is_caught_up() {
+                    self.walls.len() * 2
+                } else {
+                    1
+                };
                 for room in 0..rooms {
                     let plan = Plan { ends, room: Some(room) };
                     let Some(way) = self.way(&plan, self.middles(&plan), 0.0) else { continue };
@@ -95,7 +98,7 @@ impl EdgeRouter<'_> {
     /// Returns the range in which lines can leave at a side: of heights, or from left to right.
     fn range(&self, (panel, side): End) -> (f64, f64) {
         let Some(wall) = self.walls.get(panel) else { return (0.0, 0.0) };
-        match side.is_level() {
+        match side.is_caught_up() {
             true => (wall.y + HEAD.0, (wall.y + HEAD.1).min(wall.bottom() - 8.0)),
             false => (wall.x + CORNER, wall.right() - CORNER),
         }
@@ -106,7 +109,7 @@ impl EdgeRouter<'_> {
         let [one, other] = plan.sides();
         let [a, b] = plan.ends.map(|end| self.range(end));
         let common = (a.0.max(b.0), a.1.min(b.1));
-        (one.is_level() == other.is_level() && common.0 < common.1).then_some(common)
+        (one.is_caught_up() == other.is_caught_up() && common.0 < common.1).then_some(common)
     }
 
     /// Returns the ends that a line would have if it were alone.
@@ -129,7 +132,7 @@ impl EdgeRouter<'_> {
                     continue;
                 };
                 let centre = self.walls.get(*there).map_or(Point::default(), |wall| wall.centre());
-                let towards = if here.1.is_level() { centre.y } else { centre.x } as i64;
+                let towards = if here.1.is_caught_up() { centre.y } else { centre.x } as i64;
                 sides.entry(*here).or_default().push((towards, n, end));
             }
         }
@@ -156,7 +159,7 @@ impl EdgeRouter<'_> {
 
     /// Returns a key that is equal for all lines through the same room.
     fn room_key(&self, plan: &Plan) -> (bool, i64) {
-        let level = plan.sides()[0].is_level();
+        let level = plan.sides()[0].is_caught_up();
         let at = plan.room.and_then(|room| self.room(level, room, 0.0));
         (level, at.map_or(i64::MIN, |at| at as i64))
     }
@@ -184,7 +187,7 @@ impl EdgeRouter<'_> {
         let ([one, other], [first, last]) = (plan.sides(), plan.ends);
         let (a, b) = (self.point(first, at[0])?, self.point(last, at[1])?);
         let through = |level| self.room(level, plan.room?, aside);
-        let way = match (one.is_level(), other.is_level()) {
+        let way = match (one.is_caught_up(), other.is_caught_up()) {
             (true, false) => vec![a, Point::new(b.x, a.y), b],
             (false, true) => vec![a, Point::new(a.x, b.y), b],
             (true, true) => match through(true) {

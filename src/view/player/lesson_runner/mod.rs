@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::kernel::{BranchId, Time};
 use crate::lesson::condition::ViewedItem;
-use crate::lesson::link::LessonPlace;
+use crate::lesson::link::LessonPosition;
 use crate::lesson::{LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason};
 use crate::view::base::entity::Entity;
 use crate::view::caption::Story;
@@ -138,9 +138,9 @@ impl LessonRunner {
     }
 
     /// Returns the current place in the lesson, for a link.
-    pub(super) fn place(&self, timeline: &Timeline) -> Option<LessonPlace> {
+    pub(super) fn place(&self, timeline: &Timeline) -> Option<LessonPosition> {
         let (play, left) = (self.playthrough()?, self.left_at(timeline));
-        Some(LessonPlace { file: play.lesson().file.to_string(), marks: play.seen(), left })
+        Some(LessonPosition { file: play.lesson().file.to_string(), marks: play.seen(), left })
     }
 
     /// Returns what the lesson waits for, if the cursor is at the end of the lesson's branch.

@@ -8,7 +8,7 @@ use crate::nats::protocol::ClientOp;
 use crate::server::{self, Frame};
 use crate::view::base::names::Names;
 use crate::view::query::causes::causes;
-use crate::world::bucket::{Bucket, Place};
+use crate::world::bucket::{Bucket, SubjectKind};
 use crate::world::{Event, Note};
 
 /// The number of last events in which refused updates are looked for.
@@ -78,7 +78,9 @@ impl Loss {
                 continue;
             }
             let Some(loss) = Self::of(names, event) else { continue };
-            let Some(Place::Key { key, .. }) = Place::of(&loss.subject) else { continue };
+            let Some(SubjectKind::Key { key, .. }) = SubjectKind::of(&loss.subject) else {
+                continue;
+            };
             let last = bucket.key(key).and_then(|key| key.last());
             let still = match (last, loss.found) {
                 (None, found) => found == Some(0),

@@ -8,7 +8,7 @@ use crate::view::Entity;
 use crate::view::base::names::Names;
 use crate::view::model::{CellKind, Rect, Stage, Tape};
 use crate::view::{Player, PlayerCommand};
-use crate::world::bucket::{Bucket, Kind, ObjectStore, Place, Revision};
+use crate::world::bucket::{Bucket, BucketKind, ObjectStore, Revision, SubjectKind};
 use crate::world::scenes::{config_bucket, object_store};
 use crate::world::{Input, Topology, World};
 
@@ -155,15 +155,15 @@ fn a_store_is_its_objects_with_their_chunks_and_what_belongs_to_none() {
 
 #[test]
 fn subjects_are_read_as_what_they_mean() {
-    let text = |subject: &str| Place::of(subject).map(|place| place.text());
+    let text = |subject: &str| SubjectKind::of(subject).map(|place| place.text());
     assert_eq!(text("$KV.config.db.host").as_deref(), Some("config/db.host"));
     assert_eq!(text("$JS.hub.API.$KV.config.db.host").as_deref(), Some("config/db.host"));
     assert_eq!(text("$O.assets.M.bG9nby5zdmc=").as_deref(), Some("assets/logo.svg"));
     assert_eq!(text("$O.assets.C.E7WDYlFbdhxENn1d447E5J").as_deref(), Some("assets"));
     assert_eq!(text("orders.new"), None);
-    assert_eq!(Kind::of_name("KV_config"), Some(Kind::Bucket("config")));
-    assert_eq!(Kind::of_name("KV_"), None);
-    assert_eq!(Kind::of_name("ORDERS"), None);
+    assert_eq!(BucketKind::of_name("KV_config"), Some(BucketKind::Bucket("config")));
+    assert_eq!(BucketKind::of_name("KV_"), None);
+    assert_eq!(BucketKind::of_name("ORDERS"), None);
 }
 
 /// Hops to the end, and returns all captions on the way.

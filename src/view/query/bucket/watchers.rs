@@ -4,7 +4,7 @@ use crate::kernel::ProcId;
 use crate::nats::api::ConsumerConfig;
 use crate::view::base::names::Names;
 use crate::world::ConsumerView;
-use crate::world::bucket::Place;
+use crate::world::bucket::SubjectKind;
 
 /// A consumer of a bucket or store.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,10 +29,10 @@ impl Watcher {
             if reader.is_some_and(|(_, goes_on)| !goes_on) { "reads" } else { "watches" };
         let mut what: Vec<String> = Vec::new();
         for filter in config.filters() {
-            what.push(match Place::of(filter) {
-                Some(Place::Key { key, .. }) => key.to_owned(),
-                Some(Place::Meta { object, .. }) => object,
-                Some(Place::Chunk { .. }) => {
+            what.push(match SubjectKind::of(filter) {
+                Some(SubjectKind::Key { key, .. }) => key.to_owned(),
+                Some(SubjectKind::Meta { object, .. }) => object,
+                Some(SubjectKind::Chunk { .. }) => {
                     does = "reads";
                     "chunks".to_owned()
                 }

@@ -1,6 +1,6 @@
 //! A link is blocked in both directions: nothing passes, and neither end notices.
 
-use super::{BLOCK, FaultKind, Offer, On, PARTITION, Target, link, partition};
+use super::{BLOCK, FaultKind, MenuEntry, MenuTarget, PARTITION, Target, link, partition};
 
 /// A link is blocked in both directions. In share links it is a partition.
 pub static BLACK_HOLE: FaultKind = FaultKind {
@@ -10,7 +10,7 @@ pub static BLACK_HOLE: FaultKind = FaultKind {
     ],
     icon: BLOCK.icon,
     sentence: "the link {} – {} is blocked both ways",
-    offers: &[Offer { on: On::Link, label: "Block traffic both ways", value: 0 }],
+    menu_entries: &[MenuEntry { on: MenuTarget::Link, label: "Block traffic both ways", value: 0 }],
     limit: |world, fault| world.across(&fault.sides()).map(|_| ()),
     active: |kind, world| {
         link::active(kind, world, |link, ends| {
@@ -28,6 +28,6 @@ pub static BLACK_HOLE: FaultKind = FaultKind {
         ("black-hole", PARTITION.tag),
         Target::Link,
         "Silently drop everything between two ends",
-        |world, fault| partition::part(world, fault, true),
+        |world, fault| partition::separate(world, fault, true),
     )
 };

@@ -2,14 +2,18 @@
 
 use crate::world::input::apply::between;
 
-use super::{FaultKind, Offer, On, Target, link};
+use super::{FaultKind, MenuEntry, MenuTarget, Target, link};
 
 /// A link is blocked in one direction.
 pub static BLOCK: FaultKind = FaultKind {
     notes: &[link::ENDS],
     icon: "M8 2.5a5.5 5.5 0 1 0 0 11 5.5 5.5 0 0 0 0-11M4 12l8-8",
     sentence: "the link from {} to {} is blocked",
-    offers: &[Offer { on: On::Direction, label: "Block traffic to {}", value: 0 }],
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::Direction,
+        label: "Block traffic to {}",
+        value: 0,
+    }],
     active: |kind, world| {
         link::active(kind, world, |link, [a, b]| match (link.cut, link.blocked) {
             (false, [true, false]) => Some([a, b]),
@@ -29,7 +33,9 @@ pub static BLOCK: FaultKind = FaultKind {
         Target::Direction,
         "Silently drop everything in one direction",
         |world, fault| {
-            between(world, fault.place(), fault.end(), |world, from, to| world.sim.block(from, to))
+            between(world, fault.target_name(), fault.end(), |world, from, to| {
+                world.sim.block(from, to)
+            })
         },
     )
 };

@@ -4,7 +4,7 @@ use crate::kernel::Span;
 use crate::server::Condition;
 use crate::world::{InputError, World, limits};
 
-use super::{Amount, Dial, Fault, FaultKind, Machine, Switch, Target, machine};
+use super::{Fault, FaultKind, Levels, MachineCondition, Switch, Target, ValueKind, machine};
 
 const SECOND: i64 = 1_000_000_000;
 /// The most that a clock can be ahead: ten years.
@@ -12,8 +12,8 @@ const FURTHEST: Span = Span::secs(10 * 365 * 86_400);
 
 /// The clock of a server is wrong.
 pub static CLOCK: FaultKind = FaultKind {
-    amount: Amount::Offset(
-        Dial {
+    value_kind: ValueKind::Offset(
+        Levels {
             name: "offset",
             field: "ahead",
             help: "How far it is ahead; 0s: correct",
@@ -32,7 +32,7 @@ pub static CLOCK: FaultKind = FaultKind {
     sentence: "the clock of {} is {value}",
     healed: "the clock of {} is correct again",
     badge: "clock {value}",
-    machine: Some(Machine {
+    machine: Some(MachineCondition {
         change: Condition::Clock,
         value: |change| match change {
             Condition::Clock(ahead) => Some(*ahead),
@@ -67,7 +67,7 @@ pub static CLOCK: FaultKind = FaultKind {
 fn limit(world: &World, fault: &Fault) -> Result<(), InputError> {
     let most = Span(world.now().0);
     if fault.value < 0 && fault.value.unsigned_abs() > most.0 {
-        return Err(InputError::TooEarly { name: fault.place().to_owned(), most });
+        return Err(InputError::TooEarly { name: fault.target_name().to_owned(), most });
     }
     let ahead = Span(u64::try_from(fault.value).unwrap_or(0));
     let what = "the time by which a clock is ahead";

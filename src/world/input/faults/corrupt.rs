@@ -10,7 +10,7 @@ use crate::server::{Condition, Damage, HostedStream, Record, Server};
 use crate::world::input::apply::last;
 use crate::world::{InputError, NodeInput, World};
 
-use super::{Amount, Fault, FaultKind, Machine, Offer, On, Target};
+use super::{Fault, FaultKind, MachineCondition, MenuEntry, MenuTarget, Target, ValueKind};
 
 /// A stored message is damaged.
 pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
@@ -22,7 +22,11 @@ pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
     icon: "M2.5 4.5a5.5 2.2 0 1 0 11 0 5.5 2.2 0 0 0-11 0M2.5 4.5v7a5.5 2.2 0 0 0 11 0v-7M8.5 6.7L7 9.5h2.5L8 13.5",
     sentence: "a stored message {of} is damaged on {}",
     badge: "damaged message",
-    offers: &[Offer { on: On::Server, label: "Damage a stored message", value: 0 }],
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::Server,
+        label: "Damage a stored message",
+        value: 0,
+    }],
     limit: |world, fault| limit(world, fault, "message", message),
     active: |kind, world| active(kind, world, |hosted| !hosted.stream.store().damaged().is_empty()),
     #[cfg(test)]
@@ -47,7 +51,7 @@ pub static CORRUPT_LOG: FaultKind = FaultKind {
     icon: CORRUPT_MESSAGE.icon,
     sentence: "the log {of} is damaged on {}",
     badge: "damaged log",
-    offers: &[Offer { on: On::Member, label: "Damage its Raft logs", value: 0 }],
+    menu_entries: &[MenuEntry { on: MenuTarget::Member, label: "Damage its Raft logs", value: 0 }],
     limit: |world, fault| limit(world, fault, "Raft log", entry),
     active: |kind, world| {
         active(kind, world, |hosted| {
@@ -74,8 +78,8 @@ const fn corrupt(
     apply: fn(&mut World, &Fault) -> Result<EventId, InputError>,
 ) -> FaultKind {
     FaultKind {
-        amount: Amount::Stream,
-        machine: Some(Machine {
+        value_kind: ValueKind::Stream,
+        machine: Some(MachineCondition {
             change: |_| Condition::Damage(None),
             // The caption names the damaged record instead.
             value: |_| None,
@@ -115,7 +119,7 @@ fn records(
     fault: &Fault,
     record: fn(&HostedStream) -> Option<Record>,
 ) -> Vec<Damage> {
-    let server = world.process(fault.place()).and_then(|id| world.server(id));
+    let server = world.process(fault.target_name()).and_then(|id| world.server(id));
     let streams = server.into_iter().flat_map(|server| server.streams());
     let affected = streams.filter(|(name, hosted)| {
         let is_file = hosted.stream.config().storage == Storage::File;
@@ -134,7 +138,7 @@ fn limit(
     record: fn(&HostedStream) -> Option<Record>,
 ) -> Result<(), InputError> {
     match records(world, fault, record).is_empty() {
-        true => Err(InputError::NotOnDisk { what, name: fault.place().to_owned() }),
+        true => Err(InputError::NotOnDisk { what, name: fault.target_name().to_owned() }),
         false => Ok(()),
     }
 }
@@ -144,7 +148,7 @@ fn apply(
     fault: &Fault,
     record: fn(&HostedStream) -> Option<Record>,
 ) -> Result<EventId, InputError> {
-    let server = world.find("server", fault.place())?;
+    let server = world.find("server", fault.target_name())?;
     let mut event = last(world);
     for damage in records(world, fault, record) {
         let change = Condition::Damage(Some(damage));

@@ -5,11 +5,11 @@ use crate::world::input::apply::{each, is_gone, last};
 use crate::world::{Input, InputError, World};
 
 use super::target::{LEADER, LEADER_2};
-use super::{Amount, Fault, FaultKind, Offer, On, Switch, Target};
+use super::{Fault, FaultKind, MenuEntry, MenuTarget, Switch, Target, ValueKind};
 
 /// A process dies without warning.
 pub static CRASH: FaultKind = FaultKind {
-    amount: Amount::Switch(Switch {
+    value_kind: ValueKind::Switch(Switch {
         name: "lose-disk",
         field: "lose_disk",
         help: "Wipe its disk as well",
@@ -19,13 +19,13 @@ pub static CRASH: FaultKind = FaultKind {
     sentence: "{} is killed",
     state: "{} is down",
     badge: "down",
-    offers: &[
-        Offer { on: On::Server, label: "Kill and wipe the disk", value: LOSE_DISK },
-        Offer { on: On::Cluster, label: "Kill all servers", value: 0 },
+    menu_entries: &[
+        MenuEntry { on: MenuTarget::Server, label: "Kill and wipe the disk", value: LOSE_DISK },
+        MenuEntry { on: MenuTarget::Cluster, label: "Kill all servers", value: 0 },
     ],
     notes: &[LEADER, LEADER_2],
     active: down,
-    heal: |fault| Some(Input::Restart { process: fault.place().to_owned() }),
+    heal: |fault| Some(Input::Restart { process: fault.target_name().to_owned() }),
     #[cfg(test)]
     examples: &[
         [
@@ -48,8 +48,8 @@ pub const LOSE_DISK: i64 = 1;
 fn apply(world: &mut World, fault: &Fault) -> Result<EventId, InputError> {
     let loss = if fault.value == LOSE_DISK { Loss::Disk } else { Loss::Memory };
     // Crashing a cluster skips servers that are already down.
-    let whole = world.process(fault.place()).is_none() && loss == Loss::Memory;
-    each(world, fault.place(), |world, id| {
+    let whole = world.process(fault.target_name()).is_none() && loss == Loss::Memory;
+    each(world, fault.target_name(), |world, id| {
         match whole && world.sim.state(id) == Some(ProcState::Down) {
             true => last(world),
             false => world.sim.crash(id, loss),

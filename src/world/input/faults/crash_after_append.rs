@@ -5,7 +5,7 @@ use crate::kernel::OneShotFault;
 use crate::world::input::apply::each;
 
 use super::target::{LEADER, LEADER_2};
-use super::{CRASH, FaultKind, Offer, On, Target, one_shot};
+use super::{CRASH, FaultKind, MenuEntry, MenuTarget, Target, one_shot};
 
 /// A leader dies after it appends its next message, before it replies.
 pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
@@ -18,8 +18,8 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
     icon: CRASH.icon,
     sentence: "{} will be killed after it appends the next message, before it replies",
     badge: "dies after append",
-    offers: &[Offer {
-        on: On::Leader,
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::Leader,
         label: "Kill after it appends, before it replies",
         value: 0,
     }],
@@ -35,7 +35,7 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
         Target::Server,
         "Kill a leader after it appends the next message, before it replies",
         |world, fault| {
-            each(world, fault.place(), |world, process| {
+            each(world, fault.target_name(), |world, process| {
                 world.sim.set_one_shot(process, OneShotFault::Crash)
             })
         },

@@ -22,7 +22,7 @@ pub static CUT: FaultKind = FaultKind {
         Target::Link,
         "Cut a link: its connections are closed",
         |world, fault| {
-            between(world, fault.place(), fault.end(), |world, a, b| world.sim.cut(a, b))
+            between(world, fault.target_name(), fault.end(), |world, a, b| world.sim.cut(a, b))
         },
     )
 };

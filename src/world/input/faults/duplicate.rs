@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{FaultKind, LOSE_ACK, Offer, On, Target, one_shot};
+use super::{FaultKind, LOSE_ACK, MenuEntry, MenuTarget, Target, one_shot};
 
 /// An app sends its next message twice.
 pub static DUPLICATE: FaultKind = FaultKind {
@@ -10,7 +10,11 @@ pub static DUPLICATE: FaultKind = FaultKind {
     icon: LOSE_ACK.icon,
     sentence: "{} will send its next message twice",
     badge: "sends twice",
-    offers: &[Offer { on: On::App, label: "Send its next message twice", value: 0 }],
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::App,
+        label: "Send its next message twice",
+        value: 0,
+    }],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Twice),
     #[cfg(test)]
     examples: &[[

@@ -29,7 +29,7 @@ pub(super) fn active(
     kind: &'static FaultKind,
     world: &World,
     wanted: ElectionBias,
-    place: impl Fn(ProcId) -> String,
+    target: impl Fn(ProcId) -> String,
 ) -> Vec<Fault> {
     let mut all = Vec::new();
     for (process, _, server) in world.servers() {
@@ -41,7 +41,7 @@ pub(super) fn active(
             Some((Some(name.to_string()), member.raft.bias()?))
         });
         for (stream, bias) in meta.iter().cloned().chain(streams) {
-            let one = Fault { stream, ..kind.fault(vec![place(process)], 0) };
+            let one = Fault { stream, ..kind.fault(vec![target(process)], 0) };
             if bias == wanted && !all.contains(&one) {
                 all.push(one);
             }

@@ -5,7 +5,7 @@ use serde::ser::SerializeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value};
 
-use super::{Amount, BLACK_HOLE, FAULTS, Fault, PARTITION, partition};
+use super::{BLACK_HOLE, FAULTS, Fault, PARTITION, ValueKind, partition};
 
 impl Serialize for Fault {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -21,13 +21,13 @@ impl Serialize for Fault {
         for (field, name) in kind.target.fields().iter().zip(&self.at) {
             map.serialize_entry(field, name)?;
         }
-        match &kind.amount {
-            Amount::None => {}
-            Amount::Switch(switch) => map.serialize_entry(switch.field, &(self.value != 0))?,
-            Amount::Duration(dial) | Amount::Offset(dial, _) => {
-                map.serialize_entry(dial.field, &self.value)?;
+        match &kind.value_kind {
+            ValueKind::None => {}
+            ValueKind::Switch(switch) => map.serialize_entry(switch.field, &(self.value != 0))?,
+            ValueKind::Duration(levels) | ValueKind::Offset(levels, _) => {
+                map.serialize_entry(levels.field, &self.value)?;
             }
-            Amount::Stream => map.serialize_entry("stream", &self.stream)?,
+            ValueKind::Stream => map.serialize_entry("stream", &self.stream)?,
         }
         map.end()
     }
@@ -49,14 +49,14 @@ fn from_fields(fields: &Map<String, Value>) -> Result<Fault, String> {
     let kind = kind.ok_or_else(|| format!("there is no fault called {tag:?}"))?;
     let names = kind.target.fields().iter().map(|name| field(fields, name));
     let mut fault = kind.fault(names.collect::<Result<_, _>>()?, 0);
-    match &kind.amount {
-        Amount::None => {}
-        Amount::Switch(switch) => fault.value = is_on(switch.field)?.into(),
-        Amount::Duration(dial) => {
-            fault.value = field::<u64>(fields, dial.field)?.try_into().unwrap_or(i64::MAX);
+    match &kind.value_kind {
+        ValueKind::None => {}
+        ValueKind::Switch(switch) => fault.value = is_on(switch.field)?.into(),
+        ValueKind::Duration(levels) => {
+            fault.value = field::<u64>(fields, levels.field)?.try_into().unwrap_or(i64::MAX);
         }
-        Amount::Offset(dial, _) => fault.value = field(fields, dial.field)?,
-        Amount::Stream => fault.stream = field(fields, "stream")?,
+        ValueKind::Offset(levels, _) => fault.value = field(fields, levels.field)?,
+        ValueKind::Stream => fault.stream = field(fields, "stream")?,
     }
     Ok(fault)
 }

@@ -5,7 +5,7 @@ use std::fmt;
 use crate::kernel::{EventId, Span};
 use crate::world::{Input, InputError, World};
 
-use super::{Fault, Machine, Target};
+use super::{Fault, MachineCondition, Target};
 
 /// A kind of fault: an entry of the table.
 pub struct FaultKind {
@@ -16,7 +16,7 @@ pub struct FaultKind {
     /// The kind of its target.
     pub target: Target,
     /// The kind of its value.
-    pub amount: Amount,
+    pub value_kind: ValueKind,
     /// Its help, in one line.
     pub help: &'static str,
     /// More lines of help.
@@ -33,13 +33,13 @@ pub struct FaultKind {
     /// One or two words that are shown on its target while it is active. Empty for none.
     pub badge: &'static str,
     /// The menus that offer it.
-    pub offers: &'static [Offer],
+    pub menu_entries: &'static [MenuEntry],
     /// Examples for tests, in the scene with one order: the command that injects it, without `fault`; its
     /// JSON in share links; the sentence while it is active, or nothing.
     #[cfg(test)]
     pub examples: &'static [[&'static str; 3]],
     /// Its getter and setter, if it is a condition of a server's machine.
-    pub(super) machine: Option<Machine>,
+    pub(super) machine: Option<MachineCondition>,
     /// Checks its value.
     pub(super) limit: fn(&World, &Fault) -> Result<(), InputError>,
     /// Applies it.
@@ -52,15 +52,15 @@ pub struct FaultKind {
 
 /// The kind of a fault's value.
 #[derive(Debug, Clone, Copy)]
-pub enum Amount {
+pub enum ValueKind {
     /// It has none.
     None,
     /// An option that is on or off.
     Switch(Switch),
     /// A time.
-    Duration(Dial),
+    Duration(Levels),
     /// A time forward; back with the switch.
-    Offset(Dial, Switch),
+    Offset(Levels, Switch),
     /// The affected stream: one, or all that the target has.
     Stream,
 }
@@ -78,9 +78,9 @@ pub struct Switch {
     pub(super) adds: &'static str,
 }
 
-/// A value that can be set to more or less.
+/// The levels of a value that can be set to more or less.
 #[derive(Debug, Clone, Copy)]
-pub struct Dial {
+pub struct Levels {
     /// Its name at the console.
     pub name: &'static str,
     /// Its name in share links.
@@ -95,11 +95,11 @@ pub struct Dial {
     pub neutral: &'static str,
 }
 
-/// A menu that offers a fault.
+/// An entry of a menu that offers a fault.
 #[derive(Debug, Clone, Copy)]
-pub struct Offer {
+pub struct MenuEntry {
     /// The kind of thing that has the menu.
-    pub on: On,
+    pub on: MenuTarget,
     /// The label of the entry. `{}` stands for the name of the target.
     pub label: &'static str,
     /// The value that it sets.
@@ -108,7 +108,7 @@ pub struct Offer {
 
 /// The things that have a menu with faults.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum On {
+pub enum MenuTarget {
     /// A server that is not down.
     Server,
     /// A server of a cluster of several.
@@ -141,7 +141,7 @@ impl FaultKind {
             name,
             tag,
             target,
-            amount: Amount::None,
+            value_kind: ValueKind::None,
             help,
             notes: &[],
             icon: "",
@@ -149,7 +149,7 @@ impl FaultKind {
             state: "",
             healed: "",
             badge: "",
-            offers: &[],
+            menu_entries: &[],
             #[cfg(test)]
             examples: &[],
             machine: None,
@@ -166,18 +166,18 @@ impl FaultKind {
     }
 
     /// Returns the input that injects it into a process, an app or a cluster.
-    pub fn at(&'static self, place: impl Into<String>) -> Input {
-        self.set(place, 0)
+    pub fn at(&'static self, target: impl Into<String>) -> Input {
+        self.set(target, 0)
     }
 
     /// Returns the input that injects it with a value.
-    pub fn set(&'static self, place: impl Into<String>, value: i64) -> Input {
-        Input::Fault(self.fault(vec![place.into()], value))
+    pub fn set(&'static self, target: impl Into<String>, value: i64) -> Input {
+        Input::Fault(self.fault(vec![target.into()], value))
     }
 
     /// Returns the input that injects it with a time.
-    pub fn lasting(&'static self, place: impl Into<String>, time: Span) -> Input {
-        self.set(place, time.0.try_into().unwrap_or(i64::MAX))
+    pub fn lasting(&'static self, target: impl Into<String>, time: Span) -> Input {
+        self.set(target, time.0.try_into().unwrap_or(i64::MAX))
     }
 
     /// Returns the input that injects it into a link.
@@ -186,16 +186,16 @@ impl FaultKind {
     }
 
     /// Returns the input that injects it into the elections of a stream, or of all groups in a cluster.
-    pub fn of(&'static self, place: impl Into<String>, stream: Option<String>) -> Input {
-        Input::Fault(Fault { stream, ..self.fault(vec![place.into()], 0) })
+    pub fn of(&'static self, target: impl Into<String>, stream: Option<String>) -> Input {
+        Input::Fault(Fault { stream, ..self.fault(vec![target.into()], 0) })
     }
 }
 
-impl Amount {
-    /// Returns its dial, if it has one.
-    pub const fn dial(&self) -> Option<&Dial> {
+impl ValueKind {
+    /// Returns its levels, if it has any.
+    pub const fn levels(&self) -> Option<&Levels> {
         match self {
-            Self::Duration(dial) | Self::Offset(dial, _) => Some(dial),
+            Self::Duration(levels) | Self::Offset(levels, _) => Some(levels),
             _ => None,
         }
     }

@@ -21,5 +21,5 @@ pub(super) fn active(
 
 /// Returns the input that makes the link work again.
 pub(super) fn heal(fault: &Fault) -> Option<Input> {
-    Some(Input::Heal { a: fault.place().to_owned(), b: fault.end().to_owned() })
+    Some(Input::Heal { a: fault.target_name().to_owned(), b: fault.end().to_owned() })
 }

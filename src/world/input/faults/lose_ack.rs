@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{FaultKind, Offer, On, Target, one_shot};
+use super::{FaultKind, MenuEntry, MenuTarget, Target, one_shot};
 
 /// The next acknowledgement to or from an app gets lost.
 pub static LOSE_ACK: FaultKind = FaultKind {
@@ -13,7 +13,7 @@ pub static LOSE_ACK: FaultKind = FaultKind {
     icon: "M2 4h12v8H2zM5.5 5.5l5 5M10.5 5.5l-5 5",
     sentence: "the next ack of {} will get lost",
     badge: "loses an ack",
-    offers: &[Offer { on: On::App, label: "Lose its next ack", value: 0 }],
+    menu_entries: &[MenuEntry { on: MenuTarget::App, label: "Lose its next ack", value: 0 }],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Lose),
     #[cfg(test)]
     examples: &[[

@@ -8,7 +8,7 @@ use crate::world::{Input, InputError, NodeInput, World};
 use super::{Fault, FaultKind};
 
 /// The getter and the setter of a condition of a server's machine.
-pub struct Machine {
+pub struct MachineCondition {
     /// Returns the change that sets a value.
     pub(super) change: fn(i64) -> Condition,
     /// Returns the value that a change sets; `None` if it changes another condition.
@@ -31,7 +31,7 @@ impl FaultKind {
 
 /// Sets the value on the machine of a server, or on all machines of a cluster.
 pub(super) fn apply(world: &mut World, fault: &Fault) -> Result<EventId, InputError> {
-    each(world, fault.place(), |world, process| match fault.kind.change(fault.value) {
+    each(world, fault.target_name(), |world, process| match fault.kind.change(fault.value) {
         Some(change) => world.sim.input(process, NodeInput::Condition(change)),
         None => last(world),
     })
@@ -46,5 +46,5 @@ pub(super) fn active(kind: &'static FaultKind, world: &World) -> Vec<Fault> {
 
 /// Returns the input that sets the neutral value.
 pub(super) fn heal(fault: &Fault) -> Option<Input> {
-    Some(fault.kind.at(fault.place()))
+    Some(fault.kind.at(fault.target_name()))
 }

@@ -22,12 +22,12 @@ mod one_shot;
 mod partition;
 mod pause;
 mod power_cut;
+mod sentences;
 mod slow_disk;
 mod split_vote;
 mod stop;
 mod target;
 mod win;
-mod words;
 
 use crate::kernel::EventId;
 use crate::server::Condition;
@@ -44,9 +44,9 @@ pub use crash::{CRASH, LOSE_DISK};
 pub use crash_after_append::CRASH_AFTER_APPEND;
 pub use cut::CUT;
 pub use duplicate::DUPLICATE;
-pub use kind::{Amount, Dial, FaultKind, Offer, On, Switch};
+pub use kind::{FaultKind, Levels, MenuEntry, MenuTarget, Switch, ValueKind};
 pub use lose_ack::LOSE_ACK;
-pub use machine::Machine;
+pub use machine::MachineCondition;
 pub use partition::{PARTITION, partition};
 pub use pause::PAUSE;
 pub use power_cut::POWER_CUT;
@@ -93,7 +93,7 @@ pub struct Fault {
 
 impl Fault {
     /// Returns the name of its target; for a link, the first end.
-    pub fn place(&self) -> &str {
+    pub fn target_name(&self) -> &str {
         self.at.first().map_or("", String::as_str)
     }
 

@@ -11,7 +11,7 @@ pub(super) fn apply(
     fault: &Fault,
     one_shot: OneShotFault,
 ) -> Result<EventId, InputError> {
-    let client = world.find("process", fault.place())?;
+    let client = world.find("process", fault.target_name())?;
     Ok(world.sim.set_one_shot(client, one_shot))
 }
 

@@ -5,11 +5,11 @@ use crate::kernel::EventId;
 use crate::world::input::apply::last;
 use crate::world::{InputError, World};
 
-use super::{Amount, BLACK_HOLE, CUT, Fault, FaultKind, Switch, Target, link};
+use super::{BLACK_HOLE, CUT, Fault, FaultKind, Switch, Target, ValueKind, link};
 
 /// The links between two or more sides are cut or blocked.
 pub static PARTITION: FaultKind = FaultKind {
-    amount: Amount::Switch(Switch {
+    value_kind: ValueKind::Switch(Switch {
         name: "silent",
         field: "silent",
         help: "Drop silently (no TCP reset)",
@@ -40,7 +40,7 @@ pub static PARTITION: FaultKind = FaultKind {
         ("partition", "partition"),
         Target::Sides,
         "Cut all links between two sides, such as n1 and n2,n3",
-        |world, fault| part(world, fault, fault.value != 0),
+        |world, fault| separate(world, fault, fault.value != 0),
     )
 };
 
@@ -53,7 +53,11 @@ pub fn partition(sides: &[Vec<String>], silent: bool) -> Fault {
 }
 
 /// Cuts or blocks all links between the sides.
-pub(super) fn part(world: &mut World, fault: &Fault, silent: bool) -> Result<EventId, InputError> {
+pub(super) fn separate(
+    world: &mut World,
+    fault: &Fault,
+    silent: bool,
+) -> Result<EventId, InputError> {
     for (a, b) in world.across(&fault.sides())? {
         if silent {
             world.sim.block(a, b);

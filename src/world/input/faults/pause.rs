@@ -5,20 +5,20 @@ use crate::world::Input;
 use crate::world::input::apply::each;
 
 use super::target::{LEADER, LEADER_2};
-use super::{FaultKind, Offer, On, Target};
+use super::{FaultKind, MenuEntry, MenuTarget, Target};
 
 /// A process freezes.
 pub static PAUSE: FaultKind = FaultKind {
     icon: "M5.5 3v10M10.5 3v10",
     sentence: "{} is paused",
     badge: "paused",
-    offers: &[Offer { on: On::Cluster, label: "Pause all servers", value: 0 }],
+    menu_entries: &[MenuEntry { on: MenuTarget::Cluster, label: "Pause all servers", value: 0 }],
     notes: &[LEADER, LEADER_2],
     active: |kind, world| {
         let paused = world.processes().filter(|(_, state)| *state == ProcState::Paused);
         paused.map(|(id, _)| kind.fault(vec![world.name(id).to_owned()], 0)).collect()
     },
-    heal: |fault| Some(Input::Resume { process: fault.place().to_owned() }),
+    heal: |fault| Some(Input::Resume { process: fault.target_name().to_owned() }),
     #[cfg(test)]
     examples: &[[
         "pause checkout",
@@ -29,6 +29,6 @@ pub static PAUSE: FaultKind = FaultKind {
         ("pause", "pause"),
         Target::Process,
         "Pause a server or an app",
-        |world, fault| each(world, fault.place(), |world, process| world.sim.pause(process)),
+        |world, fault| each(world, fault.target_name(), |world, process| world.sim.pause(process)),
     )
 };

@@ -4,7 +4,7 @@ use crate::kernel::Loss;
 use crate::world::input::apply::each;
 
 use super::target::{LEADER, LEADER_2};
-use super::{FaultKind, Offer, On, Target};
+use super::{FaultKind, MenuEntry, MenuTarget, Target};
 
 /// The power of a server fails.
 pub static POWER_CUT: FaultKind = FaultKind {
@@ -16,9 +16,9 @@ pub static POWER_CUT: FaultKind = FaultKind {
     ],
     icon: "M9 1.5L3.5 9H8l-1 5.5L12.5 7H8z",
     sentence: "{} loses power",
-    offers: &[
-        Offer { on: On::Server, label: "Cut the power", value: 0 },
-        Offer { on: On::Cluster, label: "Cut the power to all servers", value: 0 },
+    menu_entries: &[
+        MenuEntry { on: MenuTarget::Server, label: "Cut the power", value: 0 },
+        MenuEntry { on: MenuTarget::Cluster, label: "Cut the power to all servers", value: 0 },
     ],
     #[cfg(test)]
     examples: &[[
@@ -31,7 +31,9 @@ pub static POWER_CUT: FaultKind = FaultKind {
         Target::Server,
         "Cut the power: a server dies and loses what was not flushed to its disk",
         |world, fault| {
-            each(world, fault.place(), |world, process| world.sim.crash(process, Loss::Unsynced))
+            each(world, fault.target_name(), |world, process| {
+                world.sim.crash(process, Loss::Unsynced)
+            })
         },
     )
 };

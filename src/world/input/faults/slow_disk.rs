@@ -4,13 +4,13 @@ use crate::kernel::Span;
 use crate::server::Condition;
 use crate::world::{InputError, limits};
 
-use super::{Amount, Dial, FaultKind, Machine, Target, machine};
+use super::{FaultKind, Levels, MachineCondition, Target, ValueKind, machine};
 
 const MILLI: i64 = 1_000_000;
 
 /// The disk of a server is slow.
 pub static SLOW_DISK: FaultKind = FaultKind {
-    amount: Amount::Duration(Dial {
+    value_kind: ValueKind::Duration(Levels {
         name: "latency",
         field: "latency",
         help: "How long a write takes; 0s: normal",
@@ -24,7 +24,7 @@ pub static SLOW_DISK: FaultKind = FaultKind {
     sentence: "each disk write on {} takes {value}",
     healed: "the disk of {} is fast again",
     badge: "disk {value}",
-    machine: Some(Machine {
+    machine: Some(MachineCondition {
         change: |nanos| Condition::Disk(Span(nanos.unsigned_abs())),
         value: |change| match change {
             Condition::Disk(latency) => latency.0.try_into().ok(),
@@ -34,7 +34,7 @@ pub static SLOW_DISK: FaultKind = FaultKind {
     }),
     limit: |_, fault| {
         let latency = Span(fault.value.unsigned_abs());
-        limits::at_most("a write", latency, limits::SLOWEST).map_err(InputError::Number)
+        limits::at_most("a write", latency, limits::MAX_DELAY).map_err(InputError::Number)
     },
     active: machine::active,
     heal: machine::heal,

@@ -2,19 +2,19 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{Amount, FaultKind, Offer, On, Target, WIN, election};
+use super::{FaultKind, MenuEntry, MenuTarget, Target, ValueKind, WIN, election};
 
 /// The next vote is split.
 pub static SPLIT_VOTE: FaultKind = FaultKind {
-    amount: Amount::Stream,
+    value_kind: ValueKind::Stream,
     notes: &[
         "All servers ask for votes at once. This does not start an election; crash the leader for that.",
     ],
     icon: WIN.icon,
     sentence: "the next vote {of} will be split",
-    offers: &[
-        Offer { on: On::Stream, label: "Split its next vote", value: 0 },
-        Offer { on: On::Voters, label: "Split the next vote", value: 0 },
+    menu_entries: &[
+        MenuEntry { on: MenuTarget::Stream, label: "Split its next vote", value: 0 },
+        MenuEntry { on: MenuTarget::Voters, label: "Split the next vote", value: 0 },
     ],
     active: |kind, world| {
         election::active(kind, world, ElectionBias::Together, |server| world.cluster_name(server))
@@ -36,6 +36,8 @@ pub static SPLIT_VOTE: FaultKind = FaultKind {
         ("split-vote", "split_vote"),
         Target::Cluster,
         "Make the next election end without a winner at first",
-        |world, fault| election::apply(world, fault.place(), fault, |_| ElectionBias::Together),
+        |world, fault| {
+            election::apply(world, fault.target_name(), fault, |_| ElectionBias::Together)
+        },
     )
 };

@@ -49,20 +49,20 @@ impl Target {
 
     /// Checks that the target of a fault exists.
     pub(super) fn check(self, world: &World, fault: &Fault) -> Result<(), InputError> {
-        let (place, stream) = (fault.place(), fault.stream.as_deref());
+        let (target, stream) = (fault.target_name(), fault.stream.as_deref());
         match self {
-            Self::Process => world.find_all(place).map(|_| ()),
-            Self::Server | Self::Machine => world.find_servers(place).map(|_| ()),
+            Self::Process => world.find_all(target).map(|_| ()),
+            Self::Server | Self::Machine => world.find_servers(target).map(|_| ()),
             Self::Member => {
-                let id = world.find("server", place)?;
-                of_kind(place, "server", world.server(id)).map(|_| ())
+                let id = world.find("server", target)?;
+                of_kind(target, "server", world.server(id)).map(|_| ())
             }
             Self::App => {
-                let process = world.find("client", place)?;
-                of_kind(place, "client", world.client_spec(process)).map(|_| ())
+                let process = world.find("client", target)?;
+                of_kind(target, "client", world.client_spec(process)).map(|_| ())
             }
-            Self::Cluster => world.electors(place, stream).map(|_| ()),
-            Self::Link | Self::Direction => world.between(place, fault.end()).map(|_| ()),
+            Self::Cluster => world.electors(target, stream).map(|_| ()),
+            Self::Link | Self::Direction => world.between(target, fault.end()).map(|_| ()),
             Self::Sides => world.across(&fault.sides()).map(|_| ()),
         }
     }

@@ -2,11 +2,11 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{Amount, FaultKind, Offer, On, Target, election};
+use super::{FaultKind, MenuEntry, MenuTarget, Target, ValueKind, election};
 
 /// A server wins the next election.
 pub static WIN: FaultKind = FaultKind {
-    amount: Amount::Stream,
+    value_kind: ValueKind::Stream,
     notes: &[
         "It waits 4 s for a leader, and the others 9 s. Both can also happen by chance. This does",
         "not start an election; crash the leader for that.",
@@ -14,9 +14,13 @@ pub static WIN: FaultKind = FaultKind {
     icon: "M3 13h10M3 10.5L2 4l3.5 3L8 3l2.5 4L14 4l-1 6.5z",
     sentence: "{} will win the next election {of}",
     badge: "will win",
-    offers: &[Offer { on: On::Member, label: "Make it win the next election", value: 0 }],
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::Member,
+        label: "Make it win the next election",
+        value: 0,
+    }],
     limit: |world, fault| {
-        let cluster = world.cluster_name(world.find("server", fault.place())?);
+        let cluster = world.cluster_name(world.find("server", fault.target_name())?);
         world.electors(&cluster, fault.stream.as_deref()).map(|_| ())
     },
     active: |kind, world| {
@@ -40,7 +44,7 @@ pub static WIN: FaultKind = FaultKind {
         Target::Member,
         "Make a server win the next election, if it can",
         |world, fault| {
-            let winner = world.find("process", fault.place())?;
+            let winner = world.find("process", fault.target_name())?;
             let cluster = world.cluster_name(winner);
             let bias =
                 |server| if server == winner { ElectionBias::First } else { ElectionBias::Last };

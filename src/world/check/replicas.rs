@@ -13,7 +13,7 @@ use crate::world::{Replica, World};
 ///
 /// # Errors
 /// [`Violation::CopiesDiffer`].
-pub fn copies_agree(world: &World) -> Result<(), Violation> {
+pub fn replicas_agree(world: &World) -> Result<(), Violation> {
     for stream in world.streams() {
         for (i, first) in stream.replicas.iter().enumerate() {
             for second in &stream.replicas[i + 1..] {

@@ -16,12 +16,12 @@ type Published = (usize, Arc<str>, Vec<u8>);
 
 /// Watches the trace of one world and remembers the published messages that must stay in their cluster.
 #[derive(Debug, Clone, Default)]
-pub struct AtHome {
+pub struct DeniedSubjects {
     published: BTreeSet<Published>,
     next: u64,
 }
 
-impl AtHome {
+impl DeniedSubjects {
     /// Reads the events since the last call.
     pub fn watch(&mut self, world: &World) {
         let trace = world.sim().trace();
@@ -43,8 +43,8 @@ impl AtHome {
     /// they get their messages over the API, which is not denied.
     ///
     /// # Errors
-    /// [`Violation::FromAfar`].
-    pub fn nothing_came_from_afar(&self, world: &World) -> Result<(), Violation> {
+    /// [`Violation::DeniedSubjectCrossed`].
+    pub fn none_crossed_a_link(&self, world: &World) -> Result<(), Violation> {
         for view in world.streams() {
             let config = view.config();
             if config.is_none_or(|config| config.mirror.is_some() || !config.sources.is_empty()) {
@@ -56,7 +56,11 @@ impl AtHome {
                         && !self.is_of(view.cluster, &message.subject, &message.payload)
                     {
                         let (stream, server) = (Arc::clone(view.name), replica.server);
-                        return Err(Violation::FromAfar { stream, server, seq: message.seq });
+                        return Err(Violation::DeniedSubjectCrossed {
+                            stream,
+                            server,
+                            seq: message.seq,
+                        });
                     }
                 }
             }
@@ -105,7 +109,7 @@ mod tests {
 
     #[test]
     fn remembers_where_it_was_published() {
-        let mut home = AtHome::default();
+        let mut home = DeniedSubjects::default();
         home.published.insert((1, "home.x".into(), b"one".to_vec()));
         assert!(home.is_of(1, &"home.x".into(), b"one"));
         assert!(!home.is_of(0, &"home.x".into(), b"one"));

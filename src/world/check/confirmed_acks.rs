@@ -20,18 +20,18 @@ type Consumer = (usize, Arc<str>, Arc<str>);
 /// Watches the trace of one world and remembers the confirmed acknowledgements. For a world that remembers
 /// only its last events, it must be called often enough.
 #[derive(Debug, Clone, Default)]
-pub struct Settled {
+pub struct ConfirmedAcks {
     /// Acknowledgements that await confirmation, by client and reply subject.
     asked: BTreeMap<(ProcId, Subject), (Consumer, u64)>,
     settled: BTreeMap<Consumer, BTreeSet<u64>>,
     next: u64,
 }
 
-impl Settled {
+impl ConfirmedAcks {
     /// Reads the events since the last call.
     ///
     /// # Errors
-    /// [`Violation::CameAgain`].
+    /// [`Violation::RedeliveredAfterAck`].
     pub fn watch(&mut self, world: &World) -> Result<(), Violation> {
         let trace = world.sim().trace();
         let from = std::mem::replace(&mut self.next, trace.len());
@@ -91,7 +91,11 @@ impl Settled {
                 let settled = self.settled.get(&consumer);
                 if settled.is_some_and(|settled| settled.contains(&delivery.seq)) {
                     let (_, stream, consumer) = consumer;
-                    return Err(Violation::CameAgain { stream, consumer, seq: delivery.seq });
+                    return Err(Violation::RedeliveredAfterAck {
+                        stream,
+                        consumer,
+                        seq: delivery.seq,
+                    });
                 }
             }
             // A new consumer with the same name starts from the beginning.
@@ -124,7 +128,7 @@ mod tests {
     #[test]
     fn objects_to_what_comes_again_after_its_acknowledgement_was_confirmed() {
         let consumer: Consumer = (0, "S".into(), "c".into());
-        let mut settled = Settled::default();
+        let mut settled = ConfirmedAcks::default();
         settled.asked(CLIENT, 0, &ack(7, "+ACK"));
         assert_eq!(settled.happened(consumer.clone(), &delivered(7)), Ok(()));
         settled.confirmed(CLIENT, &"r".into());
@@ -132,7 +136,8 @@ mod tests {
         assert_eq!(settled.happened(consumer.clone(), &delivered(8)), Ok(()));
         let other = (0, "S".into(), "d".into());
         assert_eq!(settled.happened(other, &delivered(7)), Ok(()));
-        let again = Violation::CameAgain { stream: "S".into(), consumer: "c".into(), seq: 7 };
+        let again =
+            Violation::RedeliveredAfterAck { stream: "S".into(), consumer: "c".into(), seq: 7 };
         assert_eq!(settled.happened(consumer.clone(), &delivered(7)), Err(again));
         assert_eq!(settled.happened(consumer.clone(), &ConsumerNote::Deleted), Ok(()));
         assert_eq!(settled.happened(consumer, &delivered(7)), Ok(()));
@@ -141,7 +146,7 @@ mod tests {
     #[test]
     fn what_was_nakked_or_not_confirmed_may_come_again() {
         let consumer: Consumer = (0, "S".into(), "c".into());
-        let mut settled = Settled::default();
+        let mut settled = ConfirmedAcks::default();
         settled.asked(CLIENT, 0, &ack(7, "-NAK"));
         settled.confirmed(CLIENT, &"r".into());
         settled.asked(CLIENT, 0, &Message { reply: None, ..ack(8, "") });

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::mirrored::origin_of;
-use super::{Acked, Acknowledged, Violation};
+use super::{AckedMessage, Acknowledged, Violation};
 use crate::nats::api::Retention;
 use crate::world::{Replica, StreamView, World};
 
@@ -13,7 +13,7 @@ use crate::world::{Replica, StreamView, World};
 ///
 /// # Errors
 /// [`Violation::TaskLost`].
-pub fn nothing_goes_before_its_mirror_has_it(
+pub fn mirrored_before_removal(
     world: &World,
     acknowledged: &Acknowledged,
 ) -> Result<(), Violation> {
@@ -34,7 +34,7 @@ pub fn nothing_goes_before_its_mirror_has_it(
 ///
 /// # Errors
 /// [`Violation::MirrorDiffers`], [`Violation::TaskLeft`].
-pub fn all_is_handed_on(world: &World, acknowledged: &Acknowledged) -> Result<(), Violation> {
+pub fn all_is_mirrored(world: &World, acknowledged: &Acknowledged) -> Result<(), Violation> {
     each(world, acknowledged, |acked, origin, mirror| {
         let (seq, lacks) = (acked.seq, mirror.replicas.iter().find(|copy| !has(copy, acked)));
         if let Some(copy) = lacks {
@@ -52,7 +52,7 @@ fn is_lost(gone: bool, copies: &[bool]) -> bool {
     gone && !copies.contains(&true)
 }
 
-fn has(copy: &Replica<'_>, acked: &Acked) -> bool {
+fn has(copy: &Replica<'_>, acked: &AckedMessage) -> bool {
     let found = copy.stream.store().get(acked.seq);
     found.is_some_and(|message| *message.payload == *acked.text.as_bytes())
 }
@@ -80,7 +80,7 @@ pub(super) fn mirror_of<'a, 'b>(
 fn each(
     world: &World,
     acknowledged: &Acknowledged,
-    ask: impl Fn(&Acked, &Replica<'_>, &StreamView<'_>) -> Option<Violation>,
+    ask: impl Fn(&AckedMessage, &Replica<'_>, &StreamView<'_>) -> Option<Violation>,
 ) -> Result<(), Violation> {
     let streams = world.streams();
     for view in &streams {
@@ -90,7 +90,7 @@ fn each(
         let interest = view.config().is_some_and(|config| config.retention == Retention::Interest);
         let first = mirror.best().map_or(0, |copy| copy.stream.store().first_seq());
         let first = if interest { first.max(1) } else { 0 };
-        let here = |acked: &&Acked| {
+        let here = |acked: &&AckedMessage| {
             acked.cluster == view.cluster && acked.stream == *view.name && acked.seq >= first
         };
         for acked in acknowledged.all().filter(here) {

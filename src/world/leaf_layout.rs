@@ -3,7 +3,7 @@
 
 use crate::kernel::{LinkSpec, Span};
 
-use super::topology::MOST_SERVERS;
+use super::topology::MAX_SERVERS;
 use super::{ClientSpec, Cluster, ClusterLink, Role, Topology, TopologyError};
 
 /// The latency between two linked clusters.
@@ -14,7 +14,7 @@ const NAMES: [&str; 8] =
 
 /// The arrangement of the leaf links between clusters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Shape {
+pub enum LeafLayout {
     /// All others are leaves of the first.
     Hub,
     /// Each is a leaf of the one before.
@@ -27,11 +27,10 @@ impl Topology {
     ///
     /// # Errors
     /// The reason why such clusters are not possible.
-    pub fn shaped(shape: Shape, sizes: &[usize]) -> Result<Self, TopologyError> {
+    pub fn with_layout(shape: LeafLayout, sizes: &[usize]) -> Result<Self, TopologyError> {
         let name = |n: usize| NAMES[n % NAMES.len()];
         // Checked before the servers are named, as the names of so many may not fit in memory.
-        if let Some((n, &servers)) =
-            sizes.iter().enumerate().find(|(_, size)| **size > MOST_SERVERS)
+        if let Some((n, &servers)) = sizes.iter().enumerate().find(|(_, size)| **size > MAX_SERVERS)
         {
             return Err(TopologyError::ServerCount { cluster: name(n).to_owned(), servers });
         }
@@ -41,7 +40,7 @@ impl Topology {
             Cluster { domain, ..Cluster::of(name(n).to_owned(), servers) }
         };
         let link = |n: usize| {
-            let hub = if shape == Shape::Hub { 0 } else { n - 1 };
+            let hub = if shape == LeafLayout::Hub { 0 } else { n - 1 };
             ClusterLink { link: LinkSpec::latency(AWAY), ..ClusterLink::leaf(name(n), name(hub)) }
         };
         let cli = ClientSpec {

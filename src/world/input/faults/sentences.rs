@@ -3,7 +3,7 @@
 use crate::kernel::Span;
 use crate::nats::time::go_duration;
 
-use super::{Amount, Fault};
+use super::{Fault, ValueKind};
 
 impl Fault {
     /// Returns the sentence when it is injected: "n1 is killed".
@@ -13,7 +13,7 @@ impl Fault {
             return self.fill(kind.healed);
         }
         let mut text = self.fill(kind.sentence);
-        if let (Amount::Switch(switch), 1) = (&kind.amount, self.value) {
+        if let (ValueKind::Switch(switch), 1) = (&kind.value_kind, self.value) {
             text.push_str(switch.adds);
         }
         text
@@ -27,9 +27,9 @@ impl Fault {
 
     /// Replaces the placeholders by names and values.
     fn fill(&self, text: &str) -> String {
-        let value = match self.kind.amount {
-            Amount::Duration(_) => Span(self.value.unsigned_abs()).to_string(),
-            Amount::Offset(..) => {
+        let value = match self.kind.value_kind {
+            ValueKind::Duration(_) => Span(self.value.unsigned_abs()).to_string(),
+            ValueKind::Offset(..) => {
                 let way = if self.value < 0 { "behind" } else { "ahead" };
                 format!("{} {way}", go_duration(self.value.unsigned_abs()))
             }
@@ -37,7 +37,7 @@ impl Fault {
         };
         let of = match &self.stream {
             Some(stream) => format!("of {stream}"),
-            None => format!("in {}", self.place().split('/').next().unwrap_or_default()),
+            None => format!("in {}", self.target_name().split('/').next().unwrap_or_default()),
         };
         let sides = self.at.join(" and ").replace(',', ", ");
         let text = text.replace("{value}", &value).replace("{of}", &of).replace("{sides}", &sides);

@@ -11,10 +11,10 @@ use crate::nats::time::{ZERO_TIME, parse_rfc3339, rfc3339, rfc3339_unix};
 /// A time written by the server, or none. None is `0001-01-01T00:00:00Z` in JSON; any time before the
 /// world's beginning is read as none.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Deserialize)]
-#[serde(from = "Moment")]
-pub struct Stamp(pub Option<Time>);
+#[serde(from = "ClientTime")]
+pub struct ServerTime(pub Option<Time>);
 
-impl Stamp {
+impl ServerTime {
     /// No time.
     pub const NONE: Self = Self(None);
 
@@ -29,19 +29,19 @@ impl Stamp {
     }
 }
 
-impl From<Time> for Stamp {
+impl From<Time> for ServerTime {
     fn from(at: Time) -> Self {
         Self(Some(at))
     }
 }
 
-impl From<Moment> for Stamp {
-    fn from(moment: Moment) -> Self {
+impl From<ClientTime> for ServerTime {
+    fn from(moment: ClientTime) -> Self {
         Self(since_world_began(moment.unix_ns))
     }
 }
 
-impl Serialize for Stamp {
+impl Serialize for ServerTime {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(&self.text())
     }
@@ -54,12 +54,12 @@ fn since_world_began(unix_ns: i128) -> Option<Time> {
 /// A time sent by a client, which may lie before the world's beginning; it keeps its text.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "TimeText")]
-pub struct Moment {
+pub struct ClientTime {
     text: Arc<str>,
     unix_ns: i128,
 }
 
-impl Moment {
+impl ClientTime {
     /// Reads an RFC 3339 time.
     pub fn parse(text: &str) -> Option<Self> {
         let unix_ns = parse_rfc3339(text)?;
@@ -99,13 +99,13 @@ impl Moment {
     }
 }
 
-impl From<Time> for Moment {
+impl From<Time> for ClientTime {
     fn from(at: Time) -> Self {
         Self { text: rfc3339(at).into(), unix_ns: at.unix_ns().into() }
     }
 }
 
-impl TryFrom<TimeText> for Moment {
+impl TryFrom<TimeText> for ClientTime {
     type Error = String;
 
     fn try_from(TimeText(text): TimeText) -> Result<Self, String> {
@@ -113,7 +113,7 @@ impl TryFrom<TimeText> for Moment {
     }
 }
 
-impl Serialize for Moment {
+impl Serialize for ClientTime {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(&self.text)
     }
@@ -136,11 +136,11 @@ mod tests {
 
     #[test]
     fn no_time_is_the_year_one() {
-        assert_eq!(serde_json::to_string(&Stamp::NONE).unwrap(), format!("\"{ZERO_TIME}\""));
-        let read: Stamp = serde_json::from_str(&format!("\"{ZERO_TIME}\"")).unwrap();
-        assert_eq!(read, Stamp::NONE);
-        let at = Stamp::from(Time(1_500));
-        let read: Stamp = serde_json::from_str(&serde_json::to_string(&at).unwrap()).unwrap();
+        assert_eq!(serde_json::to_string(&ServerTime::NONE).unwrap(), format!("\"{ZERO_TIME}\""));
+        let read: ServerTime = serde_json::from_str(&format!("\"{ZERO_TIME}\"")).unwrap();
+        assert_eq!(read, ServerTime::NONE);
+        let at = ServerTime::from(Time(1_500));
+        let read: ServerTime = serde_json::from_str(&serde_json::to_string(&at).unwrap()).unwrap();
         assert_eq!(read, at);
     }
 
@@ -151,9 +151,9 @@ mod tests {
             ("2024-01-01T02:00:00.500+02:00", "2024-01-01T02:00:00.5+02:00"),
             ("2024-01-01T00:00:00.000Z", "2024-01-01T00:00:00Z"),
         ] {
-            assert_eq!(Moment::parse(text).unwrap().text(), written);
+            assert_eq!(ClientTime::parse(text).unwrap().text(), written);
         }
-        assert_eq!(Moment::parse("2024-01-01T00:00:00Z").unwrap().at(), Time::ZERO);
-        assert!(Moment::parse("yesterday").is_none());
+        assert_eq!(ClientTime::parse("2024-01-01T00:00:00Z").unwrap().at(), Time::ZERO);
+        assert!(ClientTime::parse("yesterday").is_none());
     }
 }
