@@ -3,8 +3,7 @@
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::matching::is_matcher;
-use super::values::Pairs;
+use super::values::{Pairs, is_matcher};
 
 /// A case.
 #[derive(Debug, Clone)]

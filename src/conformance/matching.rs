@@ -7,24 +7,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Map, Value, json};
 
-use super::values::{Env, payload_bytes, scrub, subst, subst_text, time_add};
-
-const MATCHERS: [&str; 14] = [
-    "$any",
-    "$str",
-    "$int",
-    "$time",
-    "$nuid",
-    "$pattern",
-    "$unordered",
-    "$optional",
-    "$capture",
-    "$partial",
-    "$time_add",
-    "$absent",
-    "$base64",
-    "$not",
-];
+use super::values::{Env, is_matcher, payload_bytes, scrub, subst, subst_text, time_add};
 
 /// The result of a comparison: differences, and captured values.
 #[derive(Debug, Default)]
@@ -33,11 +16,6 @@ pub(crate) struct Found {
     pub(crate) diffs: Vec<String>,
     /// Captured values.
     pub(crate) captures: Env,
-}
-
-/// Returns whether an object is a matcher, not a value.
-pub(crate) fn is_matcher(map: &Map<String, Value>) -> bool {
-    map.keys().any(|key| MATCHERS.contains(&key.as_str()))
 }
 
 fn show(value: &Value) -> String {

@@ -10,6 +10,28 @@ use serde::Deserialize;
 use serde::de::{MapAccess, Visitor};
 use serde_json::{Map, Value};
 
+const MATCHERS: [&str; 14] = [
+    "$any",
+    "$str",
+    "$int",
+    "$time",
+    "$nuid",
+    "$pattern",
+    "$unordered",
+    "$optional",
+    "$capture",
+    "$partial",
+    "$time_add",
+    "$absent",
+    "$base64",
+    "$not",
+];
+
+/// Returns whether an object is a matcher, not a value.
+pub(crate) fn is_matcher(map: &Map<String, Value>) -> bool {
+    map.keys().any(|key| MATCHERS.contains(&key.as_str()))
+}
+
 /// Captured values by name.
 pub(crate) type Env = BTreeMap<String, Value>;
 
@@ -124,7 +146,7 @@ pub(crate) fn scrub(value: &Value) -> Value {
             for (key, inner) in map {
                 let mut inner = inner.clone();
                 if let Value::Object(fields) = &mut inner {
-                    if key == "metadata" && !super::matching::is_matcher(fields) {
+                    if key == "metadata" && !is_matcher(fields) {
                         fields.retain(|name, _| !name.starts_with("_nats."));
                         if fields.is_empty() {
                             continue;
