@@ -3,6 +3,9 @@
 //!
 //! The folders, lowest first; each uses only those before it: `browser`, `widgets`, `state` (with the handle
 //! of the player), `actions`, `stage`, `panels`, `inspector`, `pages`.
+//!
+//! Large components end with `.into_any()`: native builds have no `erase_components`, and there the type of a
+//! view would contain those of all components in it.
 
 #![allow(unreachable_pub, reason = "the component macro makes what it writes public")]
 

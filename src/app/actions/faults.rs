@@ -127,7 +127,7 @@ pub(crate) fn FaultList() -> impl IntoView {
                 </div>
             </section>
         </Popover>
-    }
+    }.into_any()
 }
 
 /// Returns the active faults. The panel closes when one is selected or the last one is healed; until then,

@@ -107,7 +107,7 @@ pub(crate) fn Inspector() -> impl IntoView {
                     }
                 })
         }}
-    }
+    }.into_any()
 }
 
 fn empty(player: PlayerHandle) -> impl IntoView {

@@ -58,6 +58,7 @@ pub(crate) fn Header(
             {dialog_button(Icon::Share, "Share", "Share this moment", panels.share)}
         </header>
     }
+    .into_any()
 }
 
 /// Returns a button that opens a dialog.

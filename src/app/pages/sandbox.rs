@@ -114,7 +114,7 @@ pub(crate) fn Sandbox(
                 })}
         </main>
         {(!embed).then(|| view! { <footer class="footer"><Console input=nodes.console open=panels.console/></footer> })}
-    }
+    }.into_any()
 }
 
 /// Returns the title of the scene.

@@ -95,7 +95,7 @@ pub(crate) fn Start(
             </main>
             <HelpDialog open=help/>
         </div>
-    }
+    }.into_any()
 }
 
 /// The first scene, small, with one button.

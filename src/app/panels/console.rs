@@ -211,7 +211,7 @@ pub(crate) fn Console(
                 </span>
             </div>
         </section>
-    }
+    }.into_any()
 }
 
 /// Scrolls to the last command: to its end, or to its beginning if not all of it fits, or to the marked line

@@ -182,5 +182,5 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                 {Icon::Restart.view()}
             </button>
         </div>
-    }
+    }.into_any()
 }

@@ -69,6 +69,7 @@ pub(crate) fn SceneInfo() -> impl IntoView {
         </section>
         <Wire/>
     }
+    .into_any()
 }
 
 /// Returns the buttons that create streams and buckets.

@@ -198,7 +198,7 @@ pub(crate) fn Stage(
             </g>
             <StageLinkSliders/>
         </svg>
-    }
+    }.into_any()
 }
 
 /// Returns the cluster in which the pointer is.

@@ -59,7 +59,7 @@ pub(crate) fn PlayArea(
                     })
             }}
         </div>
-    }
+    }.into_any()
 }
 
 fn note(text: String, dismiss: impl Fn() + 'static) -> impl IntoView {

@@ -39,7 +39,7 @@ pub(crate) fn Dialog(
             </div>
             {children()}
         </dialog>
-    }
+    }.into_any()
 }
 
 /// Returns a checkbox with its label.

@@ -70,5 +70,5 @@ pub(crate) fn Popover(
             </summary>
             <div class="popover__panel">{children()}</div>
         </details>
-    }
+    }.into_any()
 }

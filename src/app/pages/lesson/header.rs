@@ -64,7 +64,7 @@ pub(super) fn LessonHeader(
                 {open("All lessons", "btn ghost narrow", panels.lessons)}
             </Popover>
         </header>
-    }
+    }.into_any()
 }
 
 /// The short header of an embedded lesson.

@@ -123,5 +123,5 @@ pub(crate) fn LessonPage(
             <Story lesson=lesson/>
             <Moments/>
         </main>
-    }
+    }.into_any()
 }

@@ -94,6 +94,7 @@ pub(super) fn Drawers(
             </div>
         </div>
     }
+    .into_any()
 }
 
 /// Returns a button that opens and closes a drawer.

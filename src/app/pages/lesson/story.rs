@@ -83,7 +83,7 @@ pub(super) fn Moments() -> impl IntoView {
                 </button>
             </div>
         </div>
-    }
+    }.into_any()
 }
 
 #[component]

@@ -90,7 +90,7 @@ pub(super) fn Text(
                 below.get().map(|what| view! { <button type="button" class="below" data-testid="below" on:click=go>{what}" ↓"</button> })
             }}
         </section>
-    }
+    }.into_any()
 }
 
 /// Returns the note that the lesson has switched to its own cluster.

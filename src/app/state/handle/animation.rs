@@ -1,0 +1,79 @@
+//! Keeps the view model up to date: after each command, in each animation frame while something moves, and
+//! with work ahead while nothing does.
+
+use std::sync::Arc;
+
+use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use crate::view::Prepared;
+
+use super::PlayerHandle;
+
+/// The pause between two slices of background work, in milliseconds, so that the page stays responsive.
+const PREPARE_EVERY_MS: u32 = 25;
+/// The number of engine steps in such a slice.
+const PREPARE_STEPS: u32 = 200;
+/// The longest time between two pictures that is played, in milliseconds. After a longer gap, the page was
+/// hidden.
+const LONGEST_GAP_MS: f64 = 100.0;
+
+impl PlayerHandle {
+    /// Publishes the player's state, and starts the animation loop if there is something to play.
+    pub(super) fn refresh(self) {
+        let mut start = false;
+        self.state.update_value(|state| {
+            self.model.set(Arc::new(state.player.view_model()));
+            if state.player.is_active() && !state.looping {
+                state.looping = true;
+                state.last_ms = None;
+                start = true;
+            }
+        });
+        self.console_version.update(|count| *count += 1);
+        if start {
+            request_animation_frame(move || self.tick());
+        }
+        self.prepare(false);
+    }
+
+    /// Lets the player work ahead while nothing moves, one slice at a time.
+    fn prepare(self, again: bool) {
+        let (mut more, mut changed) = (false, false);
+        self.state.try_update_value(|state| {
+            if again || !state.preparing {
+                Prepared { more, changed } = state.player.prepare(PREPARE_STEPS);
+                state.preparing = more;
+            }
+        });
+        // The lesson has moved to its own cluster.
+        if changed {
+            self.refresh();
+        }
+        if more {
+            spawn_local(async move {
+                TimeoutFuture::new(PREPARE_EVERY_MS).await;
+                self.prepare(true);
+            });
+        }
+    }
+
+    /// Plays one picture of the animation.
+    fn tick(self) {
+        let now = window().performance().map_or(0.0, |clock| clock.now());
+        let mut more = false;
+        self.state.try_update_value(|state| {
+            let gap = state.last_ms.map_or(16.0, |last| now - last);
+            state.last_ms = Some(now);
+            state.player.tick(gap.clamp(0.0, LONGEST_GAP_MS));
+            more = state.player.is_active();
+            state.looping = more;
+            self.model.set(Arc::new(state.player.view_model()));
+        });
+        self.console_version.update(|count| *count += 1);
+        if more {
+            request_animation_frame(move || self.tick());
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! The player's console: runs lines, completes and recalls them, and reads their output.
+
+use bytes::Bytes;
+use leptos::prelude::*;
+
+use crate::console::{Entry, Output};
+use crate::lesson::link::{Link, SceneRef};
+use crate::view::{Entity, PlayerCommand};
+use crate::world::{Topology, World};
+
+use super::{PlayerHandle, PlayerState};
+
+impl PlayerHandle {
+    /// Runs a line of the console.
+    pub(crate) fn enter_line(self, line: &str) {
+        self.state.update_value(|state| {
+            if let Some(topology) = state.player.enter(line) {
+                state.navigate_to(topology);
+            }
+        });
+        self.refresh();
+    }
+
+    /// Runs a line that was not typed, and shows the console with it.
+    pub(crate) fn run_line(self, line: &str) {
+        self.console_open.set(true);
+        self.enter_line(line);
+    }
+
+    /// Interrupts the console's latest line.
+    pub(crate) fn interrupt(self) {
+        self.dispatch(PlayerCommand::Interrupt);
+    }
+
+    /// Returns the completions of a console line: the start of the word, the options, and their common
+    /// beginning.
+    pub(crate) fn complete(self, line: &str) -> (usize, Vec<String>, String) {
+        self.state.with_value(|state| {
+            let completion = state.player.complete(line);
+            let common = completion.common().to_owned();
+            (completion.start, completion.options, common)
+        })
+    }
+
+    /// Returns the console line before or after the one shown.
+    pub(crate) fn recall(self, current: &str, older: bool) -> Option<String> {
+        let mut line = None;
+        self.state.update_value(|state| line = state.player.recall(current, older));
+        line
+    }
+
+    /// Returns the console's lines with their output at this moment.
+    pub(crate) fn console_lines(self) -> Vec<(Entry, Output)> {
+        self.state.with_value(|state| state.player.console_output())
+    }
+
+    /// Returns the output of every console line with this text at this moment, oldest first.
+    pub(crate) fn outputs(self, line: &str) -> Vec<Output> {
+        let lines = self.console_lines().into_iter();
+        lines.filter(|(entry, _)| entry.line == line).map(|(_, output)| output).collect()
+    }
+
+    /// Returns the object that was downloaded by the console line typed at this position: its name and its
+    /// chunks.
+    pub(crate) fn download_of_line(self, position: u64) -> Option<(String, Vec<Bytes>)> {
+        self.state.with_value(|state| {
+            let object = state.player.console_download(position)?;
+            Some((object.info.name.clone(), object.chunks.clone()))
+        })
+    }
+
+    /// Returns the client whose connection the console uses by default.
+    pub(crate) fn console_client(self) -> String {
+        self.state.with_value(|state| state.player.console_client().to_owned())
+    }
+
+    /// Returns whether this is the client at whose console lines are typed.
+    pub(crate) fn is_console_client(self, entity: &Entity) -> bool {
+        self.state.with_value(|state| state.player.is_console_client(entity))
+    }
+}
+
+impl PlayerState {
+    /// Shows another world. Like another scene, it is a new page.
+    fn navigate_to(&mut self, topology: Topology) {
+        match World::new(topology.clone()) {
+            Ok(world) => {
+                let link = Link::new(SceneRef::Own(Box::new(topology)), &[], &world).encode();
+                let _ = window().location().set_href(&format!("?s={link}"));
+            }
+            Err(why) => self.player.dispatch(PlayerCommand::ShowNotice(why.to_string())),
+        }
+    }
+}

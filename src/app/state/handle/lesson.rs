@@ -1,0 +1,72 @@
+//! Puts a lesson into the player, at the place where the learner left it or where a link leads.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use crate::lesson::Lesson;
+use crate::lesson::link::{Link, SceneRef};
+use crate::view::{Player, PlayerCommand, SavedLesson};
+use crate::world::TopologyError;
+
+use super::PlayerHandle;
+use crate::app::browser::url_options::is_revisit;
+use crate::app::state::progress::LessonProgress;
+
+impl PlayerHandle {
+    /// Opens a lesson in place of the current world: as this tab has saved it, else at the place of a shared
+    /// session, else at the step that the learner has reached.
+    pub(crate) fn open_lesson(
+        self,
+        lesson: Lesson,
+        saved: Option<SavedLesson>,
+        link: Option<Link>,
+        progress: Option<LessonProgress>,
+    ) -> Result<(), TopologyError> {
+        let scene = SceneRef::Own(Box::new(lesson.beginning()?));
+        let lesson = Arc::new(lesson);
+        // A link to a finished lesson leads to its beginning.
+        let continues = is_revisit() || matches!(progress, Some(LessonProgress::Reached { .. }));
+        if let Some(player) =
+            saved.filter(|_| continues).and_then(|saved| Player::reopen(&lesson, &saved))
+        {
+            self.replace_player(scene, player);
+        } else if let Some(link) = link {
+            self.resume_lesson(lesson, scene, &link)?;
+        } else {
+            let step = match progress {
+                Some(LessonProgress::Reached { step, of }) if of == lesson.steps.len() => {
+                    step.saturating_sub(1)
+                }
+                _ => 0,
+            };
+            self.replace_player(scene, Player::for_lesson_at(lesson, step)?);
+        }
+        Ok(())
+    }
+
+    /// Returns the state of the lesson for a reload; none outside lessons.
+    pub(crate) fn save_lesson(self) -> Option<SavedLesson> {
+        self.state.with_value(|state| state.player.save_lesson())
+    }
+
+    /// Resumes the lesson of a shared session, at its place or beside it.
+    fn resume_lesson(
+        self,
+        lesson: Arc<Lesson>,
+        scene: SceneRef,
+        link: &Link,
+    ) -> Result<(), TopologyError> {
+        let Some(place) = &link.lesson else { return Ok(()) };
+        if scene != link.scene {
+            let notice = "The lesson has changed since this link was made. You see what was shared, \
+                          without the lesson.";
+            self.dispatch(PlayerCommand::ShowNotice(notice.to_owned()));
+            return Ok(());
+        }
+        let mut player = Player::resume(lesson, place, &link.inputs(), link.position)?;
+        player.report_differences(link);
+        self.replace_player(scene, player);
+        Ok(())
+    }
+}
