@@ -170,8 +170,8 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             super::consumer::note(super::consumer::ConsumerContext { names, me, stream, consumer }, out, what)
         }
         Note::Sourcing { stream, origin, kind, what } => {
-            let kind = *kind;
-            super::sourcing::note(super::sourcing::SourcingContext { names, me, stream, origin, kind }, out, what)
+            let about = super::sourcing::SourcingContext { names, me, stream, origin, kind: *kind };
+            super::sourcing::note(about, out, what)
         }
         Note::Rejected { stream, err_code, description } => {
             let out = match bucket::lost(names, out, event) {

@@ -1,5 +1,5 @@
-//! A lesson as plain data: the reader's place, the texts, predictions and tasks, and the highlights of what just
-//! happened.
+//! A lesson as plain data: the reader's place, the texts, predictions and tasks, and the highlights of what
+//! just happened.
 
 use crate::samples::Code;
 

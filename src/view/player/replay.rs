@@ -63,8 +63,8 @@ pub(super) fn replay(playback: &mut Playback, inputs: &[LoggedInput<Input>], sho
 }
 
 /// Replays a session that was recorded in a lesson, and lets the lesson follow. Inputs that were applied
-/// beside the lesson are applied beside it again. Questions beyond `answers` are declined. Returns false if the
-/// lesson behaves differently than it did then.
+/// beside the lesson are applied beside it again. Questions beyond `answers` are declined. Returns false if
+/// the lesson behaves differently than it did then.
 pub(super) fn replay_lesson(
     playback: &mut Playback,
     place: &LessonPosition,
