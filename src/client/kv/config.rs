@@ -270,8 +270,8 @@ impl Serialize for Stream<'_> {
 }
 
 impl Stream<'_> {
-    /// Serializes the placement, the mirror and the sources (ADR-57): the names of their streams, and for each
-    /// source a transform to the bucket's own subjects.
+    /// Serializes the placement, the mirror and the sources (ADR-57): the names of their streams, and for
+    /// each source a transform to the bucket's own subjects.
     fn serialize_placement_and_origins<M: SerializeMap>(
         &self,
         map: &mut M,

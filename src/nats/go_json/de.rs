@@ -4,8 +4,8 @@
 //! values, which are merged, whereas serde visits each field once. Therefore a [`Destination`] holds all values
 //! for one field. Go also reads on after an error, and reports the first one in the end; so does this.
 //!
-//! One difference remains: if a later member replaces a list, or sets an optional field to null, errors inside
-//! the earlier value are not noticed.
+//! One difference remains: if a later member replaces a list, or sets an optional field to null, errors
+//! inside the earlier value are not noticed.
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
