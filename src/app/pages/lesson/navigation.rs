@@ -149,8 +149,8 @@ pub(crate) fn go_to_next_lesson() -> bool {
     query::<web_sys::HtmlElement>(OVER).map(|link| link.click()).is_some()
 }
 
-/// Returns to the demonstration from which [`go_to_next_lesson`] led here, if this one is at its beginning. Returns whether
-/// it does.
+/// Returns to the demonstration from which [`go_to_next_lesson`] led here, if this one is at its beginning.
+/// Returns whether it does.
 pub(crate) fn go_to_previous_demo(player: PlayerHandle) -> bool {
     let step = player.model.with_untracked(|model| model.lesson.as_ref().map(|view| view.step));
     let before = document().referrer();
