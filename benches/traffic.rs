@@ -97,7 +97,7 @@ impl Bench {
         let mut read = Vec::new();
         for (n, conn) in self.conns.iter_mut().enumerate() {
             let wire = self.world.wire(conn.process).expect("a connection");
-            let said = wire.said_since(conn.read);
+            let said = wire.received_since(conn.read);
             conn.read += said.len();
             for op in said {
                 if let ServerOp::Msg { message, .. } = op {

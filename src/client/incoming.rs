@@ -43,17 +43,17 @@ impl Client {
         let found = self.ops.iter().rev().find(|(_, record)| waits(record)).map(|(id, _)| *id);
         // A late answer belongs to no open operation, and is ignored.
         if let Some(op) = found {
-            self.answered(cx, op, message);
+            self.on_reply(cx, op, message);
         }
     }
 
     /// Handles a reply to an operation's request.
-    fn answered(&mut self, cx: &mut Context<'_>, id: OpId, message: Message) {
+    fn on_reply(&mut self, cx: &mut Context<'_>, id: OpId, message: Message) {
         let Some((mut op, states, _)) = self.open(cx, id) else { return };
         let next = match op.call {
-            Call::JsPublish { .. } => op.acknowledged(message),
+            Call::JsPublish { .. } => op.on_ack(message),
             Call::Consume { .. } | Call::Ordered { .. } => {
-                states.consuming.get_or_insert_default().answered(&mut op, message)
+                states.consuming.get_or_insert_default().on_reply(&mut op, message)
             }
             _ if is_no_responders(&message) => Next::End(Outcome::NoResponders),
             Call::Request { replies, .. } => {
@@ -63,11 +63,11 @@ impl Client {
                 }
                 Next::End(Outcome::Replies(std::mem::take(&mut op.progress.replies)))
             }
-            Call::JsPublishAll { .. } => op.one_acknowledged(message),
+            Call::JsPublishAll { .. } => op.on_async_ack(message),
             Call::Backup { .. } | Call::Restore { .. } => {
-                states.transfer.get_or_insert_default().answered(&mut op, message)
+                states.transfer.get_or_insert_default().on_reply(&mut op, message)
             }
-            Call::Upload(upload) => op.chunk_acknowledged(upload, message),
+            Call::Upload(upload) => op.on_chunk_ack(upload, message),
             Call::Api { .. } | Call::Answer { .. } => Next::End(Outcome::Replies(vec![message])),
             _ => return,
         };
@@ -90,13 +90,13 @@ impl Client {
         };
         match next {
             Some(next) => self.advance(cx, id, next),
-            None => self.keep(cx, id, message),
+            None => self.record_message(cx, id, message),
         }
     }
 
     /// Records and answers a message that an operation received, and ends the operation if that was its last
     /// message.
-    pub(super) fn keep(&mut self, cx: &mut Context<'_>, op: OpId, message: Message) {
+    pub(super) fn record_message(&mut self, cx: &mut Context<'_>, op: OpId, message: Message) {
         let (now, before) = (cx.now(), cx.cause());
         let Some(record) = self.ops.get_mut(&op) else { return };
         record.received_total += 1;
@@ -114,7 +114,7 @@ impl Client {
             record.progress.replies.push(message);
             self.hash_chunk(whole, &payload);
         } else if let Some(whole) = record.part_of {
-            self.pass_on(cx, whole, message);
+            self.forward_to_call(cx, whole, message);
         } else {
             is_last = max.is_some_and(|max| total >= max);
             let note = cx.note(Note::Received { op, subject: Arc::clone(&message.subject) });
@@ -133,7 +133,7 @@ impl Client {
 
     /// Marks that a reader has received all messages that existed when it started. One that reads only to the
     /// end has finished.
-    pub(super) fn caught_up(&mut self, cx: &mut Context<'_>, op: OpId) {
+    pub(super) fn on_caught_up(&mut self, cx: &mut Context<'_>, op: OpId) {
         let Some(record) = self.ops.get_mut(&op) else { return };
         if record.caught_up || record.outcome.is_some() {
             return;

@@ -165,12 +165,12 @@ pub struct OpRecord {
 
 impl OpRecord {
     /// Returns whether it runs until it is cancelled: such an operation is not waited for.
-    pub fn is_lasting(&self) -> bool {
+    pub fn runs_until_cancelled(&self) -> bool {
         match &*self.call {
             Call::Subscribe { .. } | Call::Reply { .. } | Call::Consume { .. } => true,
             Call::Ordered { how, .. } => !how.as_ref().is_some_and(|how| how.to_end),
-            Call::Kv(op) => op.is_lasting(),
-            Call::Object(op) => op.is_lasting(),
+            Call::Kv(op) => op.runs_until_cancelled(),
+            Call::Object(op) => op.runs_until_cancelled(),
             Call::Next { expires, no_wait, .. } => self.own || (expires.is_none() && !no_wait),
             _ => false,
         }
@@ -237,7 +237,7 @@ impl Client {
     }
     /// Returns the number of operations that are still to end by themselves.
     pub fn open_ops(&self) -> usize {
-        self.ops.values().filter(|op| op.outcome.is_none() && !op.is_lasting()).count()
+        self.ops.values().filter(|op| op.outcome.is_none() && !op.runs_until_cancelled()).count()
     }
     /// Returns its open subscriptions: operation and pattern.
     pub fn subscriptions(&self) -> impl Iterator<Item = (OpId, &str)> {
@@ -252,7 +252,7 @@ impl Client {
     }
 
     /// Returns the open operation that receives what a consumer delivers to this subject.
-    pub fn taker(&self, subject: &str) -> Option<&OpRecord> {
+    pub fn op_receiving_on(&self, subject: &str) -> Option<&OpRecord> {
         let mut open = self.ops.values().filter(|op| op.outcome.is_none());
         open.find(|op| {
             let consuming = op.states.consuming.as_deref();
@@ -301,7 +301,7 @@ impl Client {
             ClientStimulus::Call(call) => {
                 self.call(cx, call, false);
             }
-            ClientStimulus::Behave(behaviour) => self.behave(cx, behaviour),
+            ClientStimulus::Behave(behaviour) => self.apply_behaviour(cx, behaviour),
         }
         self.drain_events(cx);
     }

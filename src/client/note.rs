@@ -62,16 +62,16 @@ pub enum Note {
     /// An important change for an application with a key-value bucket.
     KvAppEvent {
         /// The change.
-        turn: KvAppEvent,
+        event: KvAppEvent,
         /// The reason or the details, in words.
         text: Arc<str>,
     },
     /// The application's behaviour changed.
-    Behaves {
+    BehaviourChanged {
         /// The new behaviour.
         behaviour: Arc<Behaviour>,
         /// The labels of the changed settings, with their new values; empty if the kind of behaviour changed.
-        turned: Vec<(&'static str, String)>,
+        changes: Vec<(&'static str, String)>,
     },
     /// A worker starts to process a message.
     WorkStarted {
@@ -124,12 +124,14 @@ impl Fold for Note {
                 digest.word(op.0);
                 digest.word(*after);
             }
-            Self::KvAppEvent { turn, text } => {
-                digest.variant(turn);
+            Self::KvAppEvent { event, text } => {
+                digest.variant(event);
                 digest.bytes(text.as_bytes());
             }
             // The input contains the details.
-            Self::Behaves { behaviour, .. } => digest.word(u64::from(behaviour.is_running())),
+            Self::BehaviourChanged { behaviour, .. } => {
+                digest.word(u64::from(behaviour.is_running()))
+            }
             Self::WorkStarted { task, takes } => {
                 digest.word(task.seq);
                 digest.word(takes.0);

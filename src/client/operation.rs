@@ -182,7 +182,7 @@ impl Client {
         match next {
             Next::Wait => {}
             Next::Restart => self.begin(cx, id),
-            Next::CaughtUp => self.caught_up(cx, id),
+            Next::CaughtUp => self.on_caught_up(cx, id),
             Next::End(outcome) => self.end(cx, id, outcome),
         }
     }

@@ -21,7 +21,7 @@ pub(super) fn is_error(ack: &Message) -> bool {
 
 impl OpRecord {
     /// Returns, for an upload, the number of acknowledged messages, and of all messages.
-    pub fn uploaded(&self) -> Option<(u64, u64)> {
+    pub fn upload_progress(&self) -> Option<(u64, u64)> {
         let Call::Upload(upload) = &*self.call else { return None };
         let awaited = &self.progress.awaited;
         let came = awaited.iter().filter(|(_, came)| came.is_some()).count();
@@ -39,7 +39,7 @@ impl OpenOp<'_> {
     }
 
     /// Handles the acknowledgement of the current message.
-    pub(super) fn acknowledged(&mut self, ack: Message) -> Next {
+    pub(super) fn on_ack(&mut self, ack: Message) -> Next {
         let Call::JsPublish { message, count, retries } = self.call else { return Next::Wait };
         if is_no_responders(&ack) {
             if self.progress.tries >= *retries {
@@ -92,7 +92,7 @@ impl OpenOp<'_> {
     }
 
     /// Handles the acknowledgement of one of many messages.
-    pub(super) fn one_acknowledged(&mut self, ack: Message) -> Next {
+    pub(super) fn on_async_ack(&mut self, ack: Message) -> Next {
         let awaited = &mut self.progress.awaited;
         match awaited.iter_mut().find(|(to, _)| *to == ack.subject) {
             Some((_, came)) => *came = Some(ack),
@@ -132,11 +132,11 @@ impl OpenOp<'_> {
     }
 
     /// Handles the acknowledgement of a chunk.
-    pub(super) fn chunk_acknowledged(&mut self, upload: &Upload, ack: Message) -> Next {
+    pub(super) fn on_chunk_ack(&mut self, upload: &Upload, ack: Message) -> Next {
         if upload.at_once {
             // Every acknowledgement restarts the timeout.
             self.wait_for(API_TIMEOUT);
-            return self.one_acknowledged(ack);
+            return self.on_async_ack(ack);
         }
         let refused = is_error(&ack);
         self.progress.replies.push(ack);

@@ -92,7 +92,7 @@ impl Transfer {
     }
 
     /// Handles a reply for a backup or a restore.
-    pub(super) fn answered(&mut self, op: &mut OpenOp<'_>, message: Message) -> Next {
+    pub(super) fn on_reply(&mut self, op: &mut OpenOp<'_>, message: Message) -> Next {
         if ApiError::in_response(&message.payload).is_some() {
             return Next::End(Outcome::Refused(message));
         }

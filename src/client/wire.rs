@@ -50,12 +50,12 @@ impl Wire {
     }
 
     /// Returns the server's operations from the n-th on (counted from 0).
-    pub fn said_since(&self, n: usize) -> &[ServerOp] {
+    pub fn received_since(&self, n: usize) -> &[ServerOp] {
         self.out.get(n.saturating_sub(self.forgotten)..).unwrap_or_default()
     }
 
     /// Returns the number of operations that the server has sent.
-    pub fn said(&self) -> usize {
+    pub fn received_count(&self) -> usize {
         self.forgotten + self.out.len()
     }
 

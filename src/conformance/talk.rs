@@ -55,7 +55,7 @@ impl Talk {
         for (name, conn) in &mut self.conns {
             let Some(process) = self.world.process(&conn.client) else { continue };
             let Some(wire) = self.world.wire(process) else { continue };
-            let said = wire.said_since(conn.read).to_vec();
+            let said = wire.received_since(conn.read).to_vec();
             conn.read += said.len();
             for op in said {
                 self.counter += 1;

@@ -10,7 +10,7 @@ use crate::world::{ClientSpec, Fault, FaultKind, Input, World};
 
 use super::format::percent;
 use super::new_app::new_app;
-use super::plan::{Invocation, Verb};
+use super::scripts::{Invocation, Verb};
 
 /// A change of a world.
 #[derive(Debug, Clone, PartialEq)]

@@ -5,7 +5,7 @@ use crate::kernel::Time;
 use crate::world::Input;
 
 use super::line::Line;
-use super::plan::Invocation;
+use super::scripts::Invocation;
 
 /// A line that was typed. Its output follows from it and the world that is shown; see
 /// [`super::Session::render`].
@@ -28,7 +28,7 @@ pub(super) enum EntryKind {
     /// A line with immediate output, which never changes.
     Fixed(Output),
     /// Likewise, but it changed the world at its position.
-    Given(Output),
+    Applied(Output),
     /// A command that sends messages.
     Script {
         invocation: Box<Invocation>,
@@ -96,7 +96,7 @@ impl Entry {
     /// Returns whether the world has reached the line at a position.
     pub fn is_visible_at(&self, position: u64) -> bool {
         match self.what {
-            EntryKind::Fixed(_) | EntryKind::Given(_) => self.position <= position,
+            EntryKind::Fixed(_) | EntryKind::Applied(_) => self.position <= position,
             // Its first input advanced the world.
             EntryKind::Script { .. } => self.position < position,
         }

@@ -4,7 +4,7 @@
 //! * [`commands`]: the table of commands, as data; parsing, help, errors and completion read it.
 //! * `parse`: from a line to an [`Invocation`] with checked values, or a [`UsageError`].
 //! * [`form`]: the same commands as forms, for people who point instead of typing.
-//! * `plan`: one script per command; a script runs again for each printing.
+//! * `scripts`: one script per command; a script runs again for each printing.
 //! * `session`: the [`Session`] that a page or a lesson drives.
 //!
 //! Lines that begin with `fault`, `link` or `topology` are this console's own: they do what can also be
@@ -26,9 +26,9 @@ mod history;
 mod line;
 mod new_app;
 mod parse;
-mod plan;
 mod reports;
 mod runnable;
+mod scripts;
 mod servers;
 mod session;
 mod suggest;
@@ -52,13 +52,13 @@ pub use facts::{
 pub use form::Form;
 pub use history::LineHistory;
 pub use line::{Line, LineKind};
-pub use new_app::{literal, new_app};
+pub use new_app::{example_subject, new_app};
 pub use parse::{Parsed, parse};
-pub use plan::{Invocation, TRACES, Verb};
 pub use runnable::{Part, commands_in};
+pub use scripts::{Invocation, TRACES, Verb};
 pub use session::{Session, Submission};
 pub use usage::{UsageError, help};
 
 pub(crate) use format::capitalized;
-pub(crate) use plan::describe_failure;
+pub(crate) use scripts::describe_failure;
 pub(crate) use world_facts::{domain, facts, origin};

@@ -31,7 +31,7 @@ pub fn new_app(
     match &mut behaviour {
         Behaviour::Publisher(knobs) => {
             if let Some(subject) = subject {
-                knobs.subject = literal(&subject);
+                knobs.subject = example_subject(&subject);
             }
         }
         Behaviour::Worker(knobs) => {
@@ -67,7 +67,7 @@ pub fn new_app(
 }
 
 /// Returns a subject that a pattern matches: `orders.>` becomes `orders.new`.
-pub fn literal(pattern: &str) -> String {
+pub fn example_subject(pattern: &str) -> String {
     let parts: Vec<&str> = tokens(pattern)
         .map(|token| if matches!(token, "*" | ">") { "new" } else { token })
         .collect();

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use super::facts::{Facts, MetaFacts, ServerFacts};
 use super::format::{comma, duration, ibytes};
 use super::line::Line;
-use super::plan::Invocation;
+use super::scripts::Invocation;
 use super::servers::NO_RESULTS;
 use super::table::{Cell, Table};
 

@@ -7,7 +7,7 @@ use super::columns::Columns;
 use super::facts::{Facts, ServerFacts};
 use super::format::{comma, duration, ibytes};
 use super::line::Line;
-use super::plan::Invocation;
+use super::scripts::Invocation;
 use super::suggest::nearest;
 use super::table::Table;
 use crate::nats::api::SERVER_VERSION;

@@ -5,7 +5,7 @@ use crate::nats::nuid;
 use crate::nats::time::{rfc3339, utc};
 
 use super::facts::Facts;
-use super::plan::{Invocation, Verb};
+use super::scripts::{Invocation, Verb};
 
 /// The placeholder for the number of a message until it is sent.
 const COUNT: &str = "{{Count}}";
@@ -74,7 +74,7 @@ mod tests {
     use crate::console::facts::StreamFacts;
     use crate::console::parse::{Parsed, parse};
 
-    fn settled(text: &str) -> Invocation {
+    fn expanded(text: &str) -> Invocation {
         let orders = StreamFacts {
             name: "ORDERS".to_owned(),
             subjects: vec!["orders.>".to_owned()],
@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn templates_are_filled_in() {
-        let line = settled(
+        let line = expanded(
             "pub a.{{Count}} '{{ .Cnt }} {{Unix}} {{TimeStamp}} {{Time}} {{x}} {{ }' -H 'Nats-Msg-Id:{{Count}}'",
         );
         assert_eq!(line.arg(0), Some("a.{{Count}}"));
@@ -98,9 +98,9 @@ mod tests {
             Some("{{Count}} 1767603601 2026-01-05T09:00:01Z 9:00AM {{x}} {{ }")
         );
         assert_eq!(line.all("header"), ["Nats-Msg-Id:{{Count}}"]);
-        let ids = settled("pub a '{{ID}} {{ID}}'");
+        let ids = expanded("pub a '{{ID}} {{ID}}'");
         let (a, b) = ids.arg(1).unwrap().split_once(' ').unwrap();
         assert!(a.len() == 22 && b.len() == 22 && a != b);
-        assert!(settled("pub a {{ID}} --count 2").arg(1).unwrap().ends_with("{{Count}}"));
+        assert!(expanded("pub a {{ID}} --count 2").arg(1).unwrap().ends_with("{{Count}}"));
     }
 }

@@ -9,7 +9,7 @@ use super::change::Change;
 use super::echo::echo;
 use super::format::ibytes;
 use super::line::Line;
-use super::plan::{Invocation, Verb};
+use super::scripts::{Invocation, Verb};
 use super::table::Table;
 
 /// The result of such a line.
@@ -52,7 +52,7 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
     Some(match change.and_then(|change| Ok((change.inputs(world)?, change))) {
         Err(why) => CommandResult::wrong(why),
         Ok((inputs, change)) => {
-            let lines = said(&change, &inputs);
+            let lines = side_effects(&change, &inputs);
             CommandResult { inputs, ..CommandResult::fine(lines) }
         }
     })
@@ -76,7 +76,7 @@ fn begin(shape: LeafLayout, servers: Option<&str>) -> CommandResult {
 }
 
 /// Returns the effects of a change that the line itself does not name.
-fn said(change: &Change, inputs: &[Input]) -> Vec<Line> {
+fn side_effects(change: &Change, inputs: &[Input]) -> Vec<Line> {
     match change {
         Change::Input(_) | Change::Link { .. } => Vec::new(),
         Change::Dark { cluster, .. } if inputs.is_empty() => {

@@ -14,7 +14,7 @@ use super::facts::{
     ConnectionFacts, ConsumerFacts, Facts, MetaFacts, MetaPeerFacts, ServerFacts, StreamFacts,
 };
 use super::line::Line;
-use super::plan::{Invocation, OpView, Verb};
+use super::scripts::{Invocation, OpView, Verb};
 
 /// Gathers the facts about a world.
 pub(crate) fn facts(world: &World) -> Facts {

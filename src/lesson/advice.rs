@@ -16,7 +16,7 @@ pub const WIDTH: usize = 60;
 pub type Advice = (u32, String);
 
 /// Returns the warnings about a lesson's text.
-pub fn written(lesson: &Lesson) -> Vec<Advice> {
+pub fn for_text(lesson: &Lesson) -> Vec<Advice> {
     let mut found = Vec::new();
     if lesson.takeaway.is_empty() {
         let why = "write takeaway: in the front matter, with what the reader has learnt in one or two lines";
@@ -48,9 +48,9 @@ pub fn written(lesson: &Lesson) -> Vec<Advice> {
 }
 
 /// Returns the warnings about the code that a lesson showed while it was played.
-pub fn shown(play: &Playthrough) -> Vec<Advice> {
+pub fn for_samples(play: &Playthrough) -> Vec<Advice> {
     let mut found = Vec::new();
-    for ((step, _), item, mark) in play.passed() {
+    for ((step, _), item, mark) in play.passed_items() {
         let Part::Code(all) = &item.part else { continue };
         let began = play.log().iter().find(|mark| mark.event == LessonEvent::Entered(step));
         let before = began.map(|began| &began.world);
@@ -240,7 +240,7 @@ mod tests {
         let start = start.replace("summary:", "takeaway: Things are.\nsummary:");
         let lesson = Lesson::parse("a.md", &format!("{start}```goal\n{task}\n"));
         let lesson = lesson.unwrap_or_else(|why| panic!("{task}: {why}"));
-        written(&lesson).into_iter().map(|(_, what)| what).collect()
+        for_text(&lesson).into_iter().map(|(_, what)| what).collect()
     }
 
     #[track_caller]
@@ -316,13 +316,13 @@ mod tests {
         let text = text.replace("publish orders.new", "publish orders.*");
         let lesson = Lesson::parse("a.md", &text).unwrap_or_else(|why| panic!("{why}"));
         let played = crate::lesson::check::play(&std::sync::Arc::new(lesson));
-        let said = shown(&played.unwrap_or_else(|why| panic!("{why}")).play);
+        let said = for_samples(&played.unwrap_or_else(|why| panic!("{why}")).play);
         assert!(said.len() == 1 && said[0].1.contains(&subject), "{said:?}");
     }
 
     #[test]
     fn a_lesson_without_a_takeaway_is_warned_of() {
-        let said = written(&crate::lesson::sample::small_lesson());
+        let said = for_text(&crate::lesson::sample::small_lesson());
         assert!(said.iter().any(|(_, what)| what.contains("takeaway")), "{said:?}");
     }
 }

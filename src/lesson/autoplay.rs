@@ -23,7 +23,7 @@ impl Autoplay {
     /// # Errors
     /// Why its world is invalid.
     pub fn new(lesson: &Arc<Lesson>) -> Result<Self, TopologyError> {
-        let world = World::new(lesson.beginning()?)?;
+        let world = World::new(lesson.initial_topology()?)?;
         let play = Playthrough::new(Arc::clone(lesson), &world);
         Ok(Self::from(play, world))
     }
@@ -71,7 +71,7 @@ impl Autoplay {
                 };
                 self.play.choose(item, Some(expected))
             }
-            PollResult::Wait(WaitReason::Goal(_)) => self.play.do_it() || self.let_happen(),
+            PollResult::Wait(WaitReason::Goal(_)) => self.play.solve_goal() || self.let_happen(),
             PollResult::Wait(WaitReason::Next) => self.play.next(self.history.cursor()).is_some(),
             PollResult::Wait(WaitReason::End | WaitReason::Stuck) => false,
         };
@@ -81,7 +81,7 @@ impl Autoplay {
 
     /// Does the next thing the lesson needs, then calls `saw` with the world. False if the lesson was over
     /// already.
-    pub fn go_on(&mut self, saw: &mut impl FnMut(&World)) -> bool {
+    pub fn advance(&mut self, saw: &mut impl FnMut(&World)) -> bool {
         if self.ended {
             return false;
         }

@@ -42,7 +42,7 @@ pub struct Outcome {
 
 impl Report {
     /// Returns whether everything happened as the lesson says.
-    pub fn is_fine(&self) -> bool {
+    pub fn is_ok(&self) -> bool {
         self.outcomes.iter().all(|outcome| outcome.fine)
     }
 
@@ -62,7 +62,7 @@ pub struct CheckedLesson {
     pub play: Playthrough,
     /// Its history.
     pub history: History,
-    /// The digest of the world at each mark of the log.
+    /// The digest of the world at each entry of the log.
     pub digests: Vec<u64>,
 }
 
@@ -74,7 +74,7 @@ pub fn play(lesson: &Arc<Lesson>) -> Result<CheckedLesson, TopologyError> {
     play_with(lesson, |_, _| {})
 }
 
-/// Plays a lesson to its end and calls `at` for each new mark of its log.
+/// Plays a lesson to its end and calls `at` for each new entry of its log.
 ///
 /// # Errors
 /// Why its world is invalid.
@@ -90,8 +90,8 @@ pub fn play_with(
     loop {
         let next = autoplay.poll();
         let (play, world) = (autoplay.play(), autoplay.history().cursor());
-        for mark in &play.log()[digests.len()..] {
-            at(world, mark);
+        for entry in &play.log()[digests.len()..] {
+            at(world, entry);
         }
         digests.resize(play.log().len(), world.digest());
         if world.position() - begin > BUDGET {
@@ -101,7 +101,7 @@ pub fn play_with(
         if let PollResult::Wait(WaitReason::Goal(item)) = next {
             waited.insert((play.step(), item));
             if let Some(Part::Goal(goal)) = autoplay.part(item)
-                && !play.is_doing()
+                && !play.is_solving_goal()
                 && comes_by_itself(play, world, goal)
             {
                 let what = "this goal is reached by doing nothing".to_owned();
@@ -127,7 +127,7 @@ pub fn play_with(
     let mut outcomes: Vec<Outcome> =
         failures.into_iter().map(|(line, what)| Outcome { line, fine: false, what }).collect();
     let wrong: Vec<u32> = outcomes.iter().map(|outcome| outcome.line).collect();
-    outcomes.extend(said(&play).into_iter().filter(|said| !wrong.contains(&said.line)));
+    outcomes.extend(statements(&play).into_iter().filter(|said| !wrong.contains(&said.line)));
     outcomes.sort();
     outcomes.dedup();
     let report = Report {
@@ -149,11 +149,11 @@ fn line(play: &Playthrough) -> u32 {
 /// Returns whether a goal is reached without any action.
 fn comes_by_itself(play: &Playthrough, world: &World, goal: &Goal) -> bool {
     let (mut play, mut world) = (play.clone(), world.clone());
-    let marks = play.log().len();
+    let entries = play.log().len();
     let end = world.now() + IDLE;
     loop {
         if !matches!(play.poll(&world), PollResult::Wait(WaitReason::Goal(_)))
-            || play.log().len() > marks
+            || play.log().len() > entries
         {
             return true;
         }
@@ -165,7 +165,7 @@ fn comes_by_itself(play: &Playthrough, world: &World, goal: &Goal) -> bool {
 
 /// Returns the goals that were reached before the lesson waited for them.
 fn won_for_nothing(play: &Playthrough, waited: &BTreeSet<(usize, usize)>) -> Vec<(u32, String)> {
-    let goals = play.passed().filter(|(_, item, _)| matches!(item.part, Part::Goal(_)));
+    let goals = play.passed_items().filter(|(_, item, _)| matches!(item.part, Part::Goal(_)));
     let early = goals.filter(|(place, ..)| !waited.contains(place));
     early
         .map(|(_, item, _)| (item.line, "this goal is reached before it is set".to_owned()))
@@ -175,8 +175,8 @@ fn won_for_nothing(play: &Playthrough, waited: &BTreeSet<(usize, usize)>) -> Vec
 /// Returns the predictions that the engine answered differently than the author expects.
 fn unexpected(play: &Playthrough) -> Vec<(u32, String)> {
     let mut found = Vec::new();
-    for (step, mark) in play.log_by_step() {
-        let LessonEvent::Answered(item, value) = &mark.event else { continue };
+    for (step, entry) in play.log_by_step() {
+        let LessonEvent::Answered(item, value) = &entry.event else { continue };
         let item = play.lesson().item((step, *item));
         let Some((line, Part::Ask(ask))) = item.map(|item| (item.line, &item.part)) else {
             continue;
@@ -195,8 +195,8 @@ fn times(play: &Playthrough, history: &History) -> Vec<(String, Span)> {
     let entered: Vec<(usize, crate::kernel::Time)> = play
         .log()
         .iter()
-        .filter_map(|mark| match mark.event {
-            LessonEvent::Entered(step) => Some((step, mark.at)),
+        .filter_map(|entry| match entry.event {
+            LessonEvent::Entered(step) => Some((step, entry.at)),
             _ => None,
         })
         .collect();
@@ -209,10 +209,10 @@ fn times(play: &Playthrough, history: &History) -> Vec<(String, Span)> {
 }
 
 /// Returns the lesson's statements that were reached.
-fn said(play: &Playthrough) -> Vec<Outcome> {
+fn statements(play: &Playthrough) -> Vec<Outcome> {
     let mut found = Vec::new();
     let mut say = |line, what: String| found.push(Outcome { line, fine: true, what });
-    for (_, item, _) in play.passed() {
+    for (_, item, _) in play.passed_items() {
         match &item.part {
             Part::Check(all) => {
                 all.iter().for_each(|condition| say(condition.line, condition.text.clone()));

@@ -25,26 +25,26 @@ const NUMBERS: [(&str, &str); 11] = [
     ("twelve", "12"),
 ];
 
-/// Returns the first step, starting from this number of marks in the learner's log, whose result is not the
+/// Returns the first step, starting from this number of entries in the learner's log, whose result is not the
 /// author's; none if all results so far are the same.
 pub fn first_difference(author: &Playthrough, learner: &Playthrough, from: usize) -> Option<usize> {
     let own: Vec<(usize, &LogEntry)> = author.log_by_step().collect();
     let known = |step: usize, event: &LessonEvent| {
-        let same = |mark: &&(usize, &LogEntry)| mark.0 == step && is_same(&mark.1.event, event);
-        let place = own.iter().position(|mark| same(&mark))?;
+        let same = |entry: &&(usize, &LogEntry)| entry.0 == step && is_same(&entry.1.event, event);
+        let place = own.iter().position(|entry| same(&entry))?;
         // A text is read in the world as it was before its item was passed.
         Some((own.get(place)?.1, own.get(place.saturating_sub(1))?.1))
     };
-    let marks: Vec<(usize, &LogEntry)> = learner.log_by_step().collect();
-    for (n, (step, mark)) in marks.iter().enumerate().skip(from) {
-        let before = marks.get(n.saturating_sub(1)).map_or(*mark, |(_, before)| before);
-        let agrees = match &mark.event {
+    let entries: Vec<(usize, &LogEntry)> = learner.log_by_step().collect();
+    for (n, (step, entry)) in entries.iter().enumerate().skip(from) {
+        let before = entries.get(n.saturating_sub(1)).map_or(*entry, |(_, before)| before);
+        let agrees = match &entry.event {
             LessonEvent::Failed { .. } => false,
             LessonEvent::Entered(_) => true,
-            LessonEvent::Answered(_, value) => known(*step, &mark.event).is_some_and(
+            LessonEvent::Answered(_, value) => known(*step, &entry.event).is_some_and(
                 |(own, _)| matches!(&own.event, LessonEvent::Answered(_, own) if own == value),
             ),
-            LessonEvent::Passed(item) => known(*step, &mark.event).is_some_and(|(_, own)| {
+            LessonEvent::Passed(item) => known(*step, &entry.event).is_some_and(|(_, own)| {
                 let item = author.lesson().item((*step, *item));
                 item.is_none_or(|item| reads_the_same(item, &own.world, &before.world))
             }),
@@ -118,7 +118,7 @@ mod tests {
             let lesson = Arc::new(Lesson::parse("test.md", &text).unwrap());
             let mut author = Autoplay::new(&lesson).unwrap();
             let before = author.history().cursor().clone();
-            while author.go_on(&mut |_| {}) {}
+            while author.advance(&mut |_| {}) {}
             let asks = lesson.steps[0].items.iter().find(|item| matches!(item.part, Part::Ask(_)));
             reads_the_same(asks.unwrap(), author.history().cursor(), &before)
         };

@@ -11,7 +11,7 @@ use super::model::{ActionKind, Goal, Lesson, LessonAction, Panel, Part, Step};
 impl Step {
     /// Returns the events the step is about: those of its `show` block, then those that its conditions
     /// and questions ask for, in order. [`Query::matches`] finds them in the trace.
-    pub fn about(&self) -> Vec<&Query> {
+    pub fn focus_queries(&self) -> Vec<&Query> {
         let mut all: Vec<&Query> = self.show.events.iter().collect();
         for item in &self.items {
             match &item.part {
@@ -43,7 +43,7 @@ impl Part {
 
 impl Lesson {
     /// Returns the panels that a step asks for in its `show` block.
-    pub fn shows(&self, step: usize) -> &[Panel] {
+    pub fn requested_panels(&self, step: usize) -> &[Panel] {
         self.steps.get(step).map_or(&[], |step| &step.show.panels)
     }
 
@@ -123,11 +123,11 @@ mod tests {
                     stream us-east/ORDERS messages == 2\nevent crashed == 0\n```\n\nAfter.";
         let text = LESSON.replace("After.", show);
         let lesson = Lesson::parse("a.md", &text).unwrap_or_else(|why| panic!("{why}"));
-        let about = lesson.steps[0].about();
+        let about = lesson.steps[0].focus_queries();
         let about: Vec<String> = about.into_iter().map(ToString::to_string).collect();
         assert_eq!(about, ["event crashed", "event stored ORDERS"]);
         assert_eq!(lesson.panels(0), [Panel::Diagram]);
-        assert!(lesson.steps[1].about().is_empty());
+        assert!(lesson.steps[1].focus_queries().is_empty());
     }
 
     #[test]
@@ -137,7 +137,7 @@ mod tests {
         let played = crate::lesson::check::play(&std::sync::Arc::new(lesson));
         let played = played.unwrap_or_else(|why| panic!("{why}"));
         let (world, lesson) = (played.history.cursor(), played.play.lesson());
-        let about = lesson.steps[0].about();
+        let about = lesson.steps[0].focus_queries();
         let events = world.sim().trace().since(crate::kernel::EventId(0));
         let found = events.filter(|event| about.iter().any(|query| query.matches(world, event)));
         assert_eq!(found.count(), 9, "three messages on three servers");

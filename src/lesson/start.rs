@@ -14,7 +14,7 @@ impl Lesson {
     ///
     /// # Errors
     /// Why the topology is invalid.
-    pub fn beginning(&self) -> Result<Topology, TopologyError> {
+    pub fn initial_topology(&self) -> Result<Topology, TopologyError> {
         if self.setup.is_empty() {
             return Ok(self.topology.clone());
         }

@@ -75,7 +75,7 @@ fn last(client: &Client, own: bool) -> Option<Last> {
         }
         let code = code_of(client, id, op);
         if code.is_some() || !is_read(&op.call) {
-            return Some(((op.started, !op.is_lasting()), code));
+            return Some(((op.started, !op.runs_until_cancelled()), code));
         }
     }
     None

@@ -3,7 +3,7 @@
 use crate::world::World;
 
 use super::calls::core::ROUND_TRIP;
-use super::calls::{Call, Cells, chosen};
+use super::calls::{Call, Cells, with_optional_parts};
 use super::language::Language;
 use super::layout::{Layout, Line, WIDTH, command, parse};
 use super::notes::{NOTES, Note};
@@ -135,7 +135,7 @@ impl Code {
     /// Writes a template in a language, and the code in it without texts.
     fn write(&self, layout: &Layout, template: &str, indent: &str, out: &mut (String, String)) {
         let language = layout.0;
-        for line in self.chosen(template).lines() {
+        for line in self.with_optional_parts(template).lines() {
             let inner = line.trim_start_matches('\t');
             let indent = format!("{indent}{}", language.indent().repeat(line.len() - inner.len()));
             if inner == "$answer" {
@@ -166,8 +166,8 @@ impl Code {
     }
 
     /// Returns a template with the optional parts that have a value.
-    fn chosen(&self, template: &str) -> String {
-        chosen(template, |name| self.value(name).is_some())
+    fn with_optional_parts(&self, template: &str) -> String {
+        with_optional_parts(template, |name| self.value(name).is_some())
     }
 
     fn value(&self, name: &str) -> Option<&Value> {
@@ -194,7 +194,7 @@ impl Code {
             options.add_missing(language, &mut names);
         }
         let own = self.call.cells.of(language);
-        chosen(self.call.cells.of(Language::Cli), |name| {
+        with_optional_parts(self.call.cells.of(Language::Cli), |name| {
             if self.value(name).is_some() && !own.contains(&["~", name, ":"].concat()) {
                 names.push(name);
             }
@@ -213,7 +213,7 @@ impl Code {
     fn command(&self, width: usize) -> String {
         let mut out = self.missing(Language::Cli);
         let template = self.call.cells.of(Language::Cli);
-        for line in self.chosen(template).lines() {
+        for line in self.with_optional_parts(template).lines() {
             if line.starts_with('#') {
                 out.push_str(line);
             } else {

@@ -74,7 +74,7 @@ fn is_chosen(option: &ConfigOption, config: &Json) -> bool {
 }
 
 /// Returns the value of an option; its default if the configuration does not name it.
-fn given(option: &ConfigOption, config: &Json) -> Json {
+fn value_or_default(option: &ConfigOption, config: &Json) -> Json {
     let value = at(config, option.key);
     match option.default {
         default if value.is_null() && !default.is_empty() => {
@@ -93,7 +93,8 @@ pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Fiel
     let mut fields = Vec::new();
     for option in table.rows {
         let is_shown = is_chosen(option, now) || was.is_some() && option.key != "ack_wait";
-        let (old, mut new) = (was.map(|was| given(option, was)), given(option, now));
+        let (old, mut new) =
+            (was.map(|was| value_or_default(option, was)), value_or_default(option, now));
         if is_shown && old.as_ref().is_none_or(|old| is_changed(old, &new)) {
             // An option that is removed gets an empty value.
             if new.is_null() {

@@ -30,7 +30,7 @@ fn the_server_says_how_it_is_configured() {
     };
     let mut cluster = with_settings(settings);
     let connection = cluster.wire(WIRE);
-    let said = connection.state().said_since(0);
+    let said = connection.state().received_since(0);
     let [ServerOp::Info(info)] = said else { panic!("{said:?}") };
     assert_eq!((&*info.host, info.port, info.max_payload), ("127.0.0.1", 4333, 16));
     assert!(info.jetstream);
@@ -124,7 +124,7 @@ fn a_connection_that_ended_can_be_made_again() {
     cluster.wire(WIRE).exchange(&format!("{HELLO}SUB a 1\r\nPUB a 3\r\n"));
     cluster.wire(WIRE).reconnect();
     let connection = cluster.wire(WIRE);
-    let said = connection.state().said_since(0);
+    let said = connection.state().received_since(0);
     assert!(matches!(said, [ServerOp::Info(info)] if info.client_id == 2));
     assert!(connection.is_open());
     assert_eq!(cluster.wire(WIRE).exchange(&format!("{HELLO}PUB a 0\r\n\r\nPING\r\n")), "PONG\r\n");

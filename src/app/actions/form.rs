@@ -119,7 +119,7 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
     let rejected = Memo::new(move |_| {
         let answer = answer.get().filter(|answer| answer.state == State::Failed)?;
         let form = overlays.form.get_untracked()?;
-        Some(answer.err_code.and_then(|err_code| form.rejected(err_code)))
+        Some(answer.err_code.and_then(|err_code| form.rejected_field(err_code)))
     });
     let tried = RwSignal::new(false);
     let form_state = FormState { form: overlays.form, tried, line, sent, answer, rejected };

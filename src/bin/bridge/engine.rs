@@ -294,7 +294,7 @@ impl Engine {
         let Some(Some(conn)) = self.conns.get_mut(id) else { return };
         let Some(wire) = self.world.wire(conn.process) else { return };
         conn.closing |= wire.is_closed();
-        let ops = wire.said_since(conn.read);
+        let ops = wire.received_since(conn.read);
         if ops.is_empty() {
             return;
         }

@@ -63,12 +63,14 @@ fn check_file(file: &str) -> Result<()> {
         let mark = if outcome.fine { "ok    " } else { "WRONG " };
         println!("  {file}:{}: {mark}{}", outcome.line, outcome.what);
     }
-    for (line, what) in advice::written(&lesson).into_iter().chain(advice::shown(&played.play)) {
+    for (line, what) in
+        advice::for_text(&lesson).into_iter().chain(advice::for_samples(&played.play))
+    {
         println!("  {file}:{line}: advice {what}");
     }
     println!("  {} steps of the engine, digest {:016x}", report.engine_steps, report.digest);
     let is_well_paced = print_waits(&lesson)?;
-    ensure!(report.is_fine() && is_well_paced, "{file} does not pass");
+    ensure!(report.is_ok() && is_well_paced, "{file} does not pass");
     Ok(())
 }
 

@@ -164,7 +164,7 @@ impl ConsumeState {
     }
 
     /// Handles an answer of the API about the consumer.
-    pub(super) fn answered(&mut self, op: &mut OpenOp<'_>, answer: Message) -> Next {
+    pub(super) fn on_reply(&mut self, op: &mut OpenOp<'_>, answer: Message) -> Next {
         op.progress.reply = None;
         if is_no_responders(&answer) {
             if matches!(op.call, Call::Ordered { .. }) && !self.is_first_reading(op) {

@@ -59,7 +59,7 @@ impl ReadOptions {
 impl OpRecord {
     /// Returns, for an operation that reads to the end, the number of messages received, and of all messages;
     /// `None` before the first.
-    pub fn read_so_far(&self) -> Option<(u64, u64)> {
+    pub fn read_progress(&self) -> Option<(u64, u64)> {
         self.call.reading().filter(|reading| reading.to_end)?;
         let came = match self.outcome.as_deref() {
             Some(Outcome::Fetched { messages, .. }) => messages,

@@ -149,7 +149,7 @@ impl Op {
     }
 
     /// Returns whether it runs until it is cancelled.
-    pub fn is_lasting(&self) -> bool {
+    pub fn runs_until_cancelled(&self) -> bool {
         self.act == OpKind::Watch
     }
 
@@ -185,6 +185,6 @@ impl Op {
 }
 
 /// Returns whether a watch wants this message.
-pub(super) fn passes(op: &Op, message: &Message) -> bool {
+pub(super) fn is_watched(op: &Op, message: &Message) -> bool {
     !(op.ignore_deletes && Operation::of(message) != Operation::Put)
 }

@@ -105,7 +105,7 @@ impl Op {
     }
 
     /// Returns whether it runs until it is cancelled.
-    pub fn is_lasting(&self) -> bool {
+    pub fn runs_until_cancelled(&self) -> bool {
         self.act == OpKind::Watch
     }
 

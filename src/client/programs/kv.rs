@@ -107,15 +107,15 @@ impl RunningKvApp<'_> {
         match (before.job, leads) {
             (Job::Service, _) => drop(self.client.call(cx, Call::Kv(Box::new(op)), true)),
             (Job::Elector, Some((revision, _))) => {
-                self.turn(cx, KvAppEvent::StepsDown, "it is switched off");
+                self.note_event(cx, KvAppEvent::StepsDown, "it is switched off");
                 self.client.call(cx, Call::Kv(Box::new(op.revision(revision))), true);
             }
             _ => {}
         }
     }
 
-    fn turn(&mut self, cx: &mut Context<'_>, turn: KvAppEvent, text: &str) {
-        let note = cx.note(Note::KvAppEvent { turn, text: text.into() });
+    fn note_event(&mut self, cx: &mut Context<'_>, event: KvAppEvent, text: &str) {
+        let note = cx.note(Note::KvAppEvent { event, text: text.into() });
         cx.because(note);
     }
 
@@ -139,7 +139,7 @@ impl RunningKvApp<'_> {
         {
             self.state.leads = None;
             let text = format!("it could not renew for {}", now.since(since));
-            return self.turn(cx, KvAppEvent::StepsDown, &text);
+            return self.note_event(cx, KvAppEvent::StepsDown, &text);
         }
         let key = self.settings.own_key(self.client.name());
         let op = |act| Op::key(act, &self.settings.bucket, &key);
@@ -188,11 +188,11 @@ impl RunningKvApp<'_> {
                 };
                 self.state.is_live = true;
                 self.state.problem = None;
-                self.turn(cx, KvAppEvent::Reloads, &format!("it has {found} to begin with"));
+                self.note_event(cx, KvAppEvent::Reloads, &format!("it has {found} to begin with"));
             }
             AppEvent::Ended { op, outcome } if self.state.open == Some(*op) => {
                 self.state.open = None;
-                self.answered(cx, outcome);
+                self.on_reply(cx, outcome);
             }
             AppEvent::ProgramTimer(ProgramTimer::Publish | ProgramTimer::Again, number)
                 if Pending::fired(&mut self.state.next, *number) =>
@@ -222,12 +222,12 @@ impl RunningKvApp<'_> {
             }
         };
         if live {
-            self.turn(cx, KvAppEvent::Reloads, &text);
+            self.note_event(cx, KvAppEvent::Reloads, &text);
         }
     }
 
     /// Handles the outcome of a call.
-    fn answered(&mut self, cx: &mut Context<'_>, outcome: &Outcome) {
+    fn on_reply(&mut self, cx: &mut Context<'_>, outcome: &Outcome) {
         let now = cx.now();
         let led = self.state.leads.is_some();
         self.state.problem = None;
@@ -252,7 +252,11 @@ impl RunningKvApp<'_> {
                 }
                 self.counters.acked += 1;
                 if self.settings.job == Job::Elector && !led {
-                    self.turn(cx, KvAppEvent::Leads, &format!("its key has revision {revision}"));
+                    self.note_event(
+                        cx,
+                        KvAppEvent::Leads,
+                        &format!("its key has revision {revision}"),
+                    );
                 }
             }
             // After a lost create, the other client's key may not be found yet.
@@ -266,11 +270,11 @@ impl RunningKvApp<'_> {
                 self.state.leads = None;
                 let raced = self.state.seen.take().is_some();
                 if led {
-                    self.turn(cx, KvAppEvent::StepsDown, text);
+                    self.note_event(cx, KvAppEvent::StepsDown, text);
                 }
                 if raced {
                     self.counters.refused += 1;
-                    self.turn(cx, KvAppEvent::Loses, text);
+                    self.note_event(cx, KvAppEvent::Loses, text);
                     // It reads again immediately.
                     let key = self.settings.own_key(self.client.name());
                     let op = Op::key(OpKind::Get, &self.settings.bucket, &key);

@@ -174,12 +174,17 @@ impl Client {
     }
 
     /// Changes its behaviour, and applies the change.
-    pub(in crate::client) fn behave(&mut self, cx: &mut Context<'_>, behaviour: Behaviour) {
+    pub(in crate::client) fn apply_behaviour(
+        &mut self,
+        cx: &mut Context<'_>,
+        behaviour: Behaviour,
+    ) {
         let before = self.set_behaviour(behaviour);
         let Some(program) = self.program.as_deref() else { return };
         let behaviour = Arc::clone(&program.behaviour);
-        let turned = before.as_ref().map_or_else(Vec::new, |before| before.turned_to(&behaviour));
-        let note = cx.note(Note::Behaves { behaviour, turned });
+        let changes =
+            before.as_ref().map_or_else(Vec::new, |before| before.changed_settings(&behaviour));
+        let note = cx.note(Note::BehaviourChanged { behaviour, changes });
         let cause = cx.because(note);
         self.run_program(cx, &AppEvent::Configured(before));
         cx.because(cause);

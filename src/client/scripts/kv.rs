@@ -310,6 +310,6 @@ fn watch(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     match script.ask(ordered(op, &known, &op.keys, deliver, reading))? {
         // It ends only when it is cancelled.
         Outcome::Ended { .. } => Ok(KvResult::Done),
-        other => Stop::over(other.clone()),
+        other => Stop::finish(other.clone()),
     }
 }

@@ -25,9 +25,9 @@ use super::{Call, Client, Context, Draft, OpId, OpRecord, Outcome};
 #[derive(Debug)]
 pub(super) enum Stop {
     /// It needs this step.
-    Ask(Box<Call>),
+    Call(Box<Call>),
     /// A step failed, and the whole call with it.
-    Over(Box<Outcome>),
+    Finished(Box<Outcome>),
 }
 
 /// The result of a step of a script.
@@ -35,20 +35,20 @@ pub(super) type StepResult<T> = Result<T, Stop>;
 
 impl Stop {
     /// Ends the whole call with this outcome.
-    pub(super) fn over<T>(outcome: Outcome) -> StepResult<T> {
-        Err(Self::Over(Box::new(outcome)))
+    pub(super) fn finish<T>(outcome: Outcome) -> StepResult<T> {
+        Err(Self::Finished(Box::new(outcome)))
     }
 }
 
 impl From<KvError> for Stop {
     fn from(why: KvError) -> Self {
-        Self::Over(Box::new(Outcome::Kv(Err(why))))
+        Self::Finished(Box::new(Outcome::Kv(Err(why))))
     }
 }
 
 impl From<ObjectError> for Stop {
     fn from(why: ObjectError) -> Self {
-        Self::Over(Box::new(Outcome::Object(Err(why))))
+        Self::Finished(Box::new(Outcome::Object(Err(why))))
     }
 }
 
@@ -77,7 +77,7 @@ impl<'a> Script<'a> {
     /// Returns the outcome of the next step. The call is only built if the step is still to be taken.
     pub(super) fn ask_with(&mut self, call: impl FnOnce() -> Call) -> StepResult<&'a Outcome> {
         let Some(answer) = self.answers.get(self.used) else {
-            return Err(Stop::Ask(Box::new(call())));
+            return Err(Stop::Call(Box::new(call())));
         };
         self.used += 1;
         Ok(answer)
@@ -102,7 +102,7 @@ impl<'a> Script<'a> {
         let subject = self.api_subject(endpoint);
         match self.ask(Call::Api { subject, body })? {
             Outcome::Replies(replies) if !replies.is_empty() => Ok(&replies[0]),
-            other => Stop::over(other.clone()),
+            other => Stop::finish(other.clone()),
         }
     }
 
@@ -114,7 +114,7 @@ impl<'a> Script<'a> {
             Outcome::Acked { acks, .. } => {
                 Ok(acks.last().and_then(|ack| PubAck::parse(&ack.payload)).unwrap_or_default())
             }
-            other => Stop::over(other.clone()),
+            other => Stop::finish(other.clone()),
         }
     }
 
@@ -123,7 +123,7 @@ impl<'a> Script<'a> {
     pub(super) fn read(&mut self, ordered: Call) -> StepResult<&'a [Message]> {
         match self.ask(ordered)? {
             Outcome::Fetched { messages, .. } => Ok(messages),
-            other => Stop::over(other.clone()),
+            other => Stop::finish(other.clone()),
         }
     }
 }
@@ -211,13 +211,13 @@ impl Client {
             _ => return,
         };
         let learns = script.learns.take();
-        debug_assert!(script.used == steps || !matches!(result, Err(Stop::Ask(_))));
+        debug_assert!(script.used == steps || !matches!(result, Err(Stop::Call(_))));
         if let Some((bucket, direct)) = learns {
             self.buckets.insert(bucket, direct);
         }
         match result {
-            Err(Stop::Ask(step)) => drop(self.call_part(cx, *step, false, Some(part.whole))),
-            Err(Stop::Over(outcome)) => self.end(cx, part.whole, *outcome),
+            Err(Stop::Call(step)) => drop(self.call_part(cx, *step, false, Some(part.whole))),
+            Err(Stop::Finished(outcome)) => self.end(cx, part.whole, *outcome),
             Ok(outcome) => self.end(cx, part.whole, outcome),
         }
     }
@@ -234,14 +234,14 @@ impl Client {
     }
 
     /// Passes a step's message on to the whole call, if the call wants it.
-    pub(super) fn pass_on(&mut self, cx: &mut Context<'_>, whole: OpId, message: Message) {
+    pub(super) fn forward_to_call(&mut self, cx: &mut Context<'_>, whole: OpId, message: Message) {
         let wanted = self.ops.get(&whole).is_some_and(|record| match &*record.call {
-            Call::Kv(op) => super::kv::passes(op, &message),
-            Call::Object(op) => object::passes(op, &message),
+            Call::Kv(op) => super::kv::is_watched(op, &message),
+            Call::Object(op) => object::is_watched(op, &message),
             _ => true,
         });
         if wanted {
-            self.keep(cx, whole, message);
+            self.record_message(cx, whole, message);
         }
     }
 

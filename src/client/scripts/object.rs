@@ -332,11 +332,11 @@ fn watch(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
         (false, false) => Deliver::LastPerSubject,
     };
     let all = name::metas(&op.bucket);
-    Stop::over(script.ask(ordered(op, stream, &all, deliver, false))?.clone())
+    Stop::finish(script.ask(ordered(op, stream, &all, deliver, false))?.clone())
 }
 
 /// Returns whether a watch wants this message.
-pub(in crate::client) fn passes(op: &Op, message: &Message) -> bool {
+pub(in crate::client) fn is_watched(op: &Op, message: &Message) -> bool {
     match ObjectInfo::read(&message.payload, op.dialect) {
         Ok(info) => !(op.ignore_deletes && info.deleted),
         Err(_) => false,

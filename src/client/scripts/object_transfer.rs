@@ -35,7 +35,7 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
             subject: subject.clone(),
             content: op.content.clone().unwrap_or_default(),
             piece: op.chunk_size(),
-            then: go.then(|| meta_message(op, &described(op, id, now))),
+            then: go.then(|| meta_message(op, &object_info(op, id, now))),
             at_once: go,
         }))
     };
@@ -45,7 +45,7 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
     }
     if !go {
         let last = || {
-            let message = meta_message(op, &described(op, id, now));
+            let message = meta_message(op, &object_info(op, id, now));
             Call::JsPublish { message, count: 1, retries: 0 }
         };
         let outcome = script.ask_with(last)?;
@@ -55,12 +55,12 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
         // The libraries ignore whether this succeeds.
         let _ = purge(op, script, &name::chunks(&op.bucket, &old.nuid))?;
     }
-    let info = described(op, id, now);
+    let info = object_info(op, id, now);
     Ok(ObjectResult::Stored(info.into()))
 }
 
 /// Returns the meta of the object to put.
-fn described(op: &Op, id: &str, now: Time) -> ObjectInfo {
+fn object_info(op: &Op, id: &str, now: Time) -> ObjectInfo {
     let content = op.content.clone().unwrap_or_default();
     let meta = op.meta.clone().unwrap_or_default();
     ObjectInfo {
@@ -90,7 +90,7 @@ fn check(op: &Op, script: &mut Script<'_>, chunks: &str, outcome: &Outcome) -> S
             let Some(why) = refused else { return Ok(()) };
             why.into()
         }
-        other => Stop::Over(Box::new(other.clone())),
+        other => Stop::Finished(Box::new(other.clone())),
     };
     purge_quietly(op, script, chunks)?;
     Err(failed)

@@ -161,7 +161,7 @@ impl Bench {
         op
     }
 
-    fn behave(&mut self, behaviour: Behaviour) {
+    fn apply_behaviour(&mut self, behaviour: Behaviour) {
         self.sim.input(CLIENT, Order::Behave(behaviour));
         self.deliver_all();
     }

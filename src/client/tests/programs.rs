@@ -20,7 +20,7 @@ fn knobs() -> Worker {
 /// A worker that has its consumer and has requested messages.
 fn working(knobs: Worker) -> Bench {
     let mut bench = Bench::new();
-    bench.behave(worker(knobs));
+    bench.apply_behaviour(worker(knobs));
     let request = bench.request();
     assert_eq!(&*request.subject, "$JS.API.CONSUMER.INFO.S.c");
     bench.answer(&request, r#"{"config":{}}"#);
@@ -35,7 +35,7 @@ fn is_working_on(bench: &Bench, seq: u64) -> bool {
 #[test]
 fn a_publisher_waits_for_its_acknowledgement() {
     let mut bench = Bench::new();
-    bench.behave(publisher(Publisher {
+    bench.apply_behaviour(publisher(Publisher {
         subject: "orders.{{Cycle us eu}}".to_owned(),
         message_ids: true,
         size: 12,
@@ -56,7 +56,7 @@ fn a_publisher_waits_for_its_acknowledgement() {
 fn a_publisher_repeats_only_what_is_harmless() {
     for (message_ids, text) in [(true, "{\"id\":1}"), (false, "{\"id\":2}")] {
         let mut bench = Bench::new();
-        bench.behave(publisher(Publisher { message_ids, ..Publisher::default() }));
+        bench.apply_behaviour(publisher(Publisher { message_ids, ..Publisher::default() }));
         bench.request();
         // No answer comes.
         bench.run(Span::millis(5_100));
@@ -74,25 +74,25 @@ fn a_publisher_keeps_its_pace_and_its_limit() {
         limit: Some(15),
         ..Publisher::default()
     };
-    bench.behave(publisher(knobs.clone()));
+    bench.apply_behaviour(publisher(knobs.clone()));
     bench.run(Span::millis(950));
     assert_eq!(bench.sent_text().len(), 10);
     // Twice as fast from now on.
     knobs.every = Span::millis(50);
-    bench.behave(publisher(knobs.clone()));
+    bench.apply_behaviour(publisher(knobs.clone()));
     bench.run(Span::millis(100));
     assert_eq!(bench.sent_text().len(), 3);
     bench.run(Span::secs(1));
     assert_eq!(bench.sent_text().len(), 2);
     assert_eq!(bench.client().activity(), Some(Activity::Done));
-    bench.behave(publisher(knobs).with_running(false));
+    bench.apply_behaviour(publisher(knobs).with_running(false));
     assert_eq!(bench.client().activity(), Some(Activity::Off));
 }
 
 #[test]
 fn a_worker_makes_its_consumer_and_works_off_what_comes() {
     let mut bench = Bench::new();
-    bench.behave(worker(knobs()));
+    bench.apply_behaviour(worker(knobs()));
     let request = bench.request();
     bench.answer(&request, MISSING);
     let create = bench.request();
@@ -120,7 +120,7 @@ fn a_worker_makes_its_consumer_and_works_off_what_comes() {
 #[test]
 fn a_worker_without_leave_to_make_its_consumer_waits_for_it() {
     let mut bench = Bench::new();
-    bench.behave(worker(Worker { create: None, ..knobs() }));
+    bench.apply_behaviour(worker(Worker { create: None, ..knobs() }));
     for _ in 0..3 {
         let request = bench.request();
         assert_eq!(&*request.subject, "$JS.API.CONSUMER.INFO.S.c");
@@ -189,7 +189,7 @@ fn a_worker_crashes_before_its_ack_and_comes_back() {
         other => panic!("{other:?}"),
     }
     // Its settings can be changed while it is down.
-    bench.behave(worker(Worker { crash: Ratio::ZERO, ..knobs() }));
+    bench.apply_behaviour(worker(Worker { crash: Ratio::ZERO, ..knobs() }));
     bench.run(Span::secs(2));
     assert_eq!(bench.sim.state(CLIENT), Some(ProcState::Up));
     assert!(bench.sent_text().iter().any(|sent| sent.contains("CONSUMER.INFO.S.c")));
@@ -213,7 +213,7 @@ fn a_worker_that_is_killed_shows_what_it_had_in_hand() {
 fn a_worker_that_is_switched_off_ends_what_it_has_in_hand() {
     let mut bench = working(Worker { batch: 2, max_in_hand: 2, ..knobs() });
     bench.deliver("1", 7, 1, 1);
-    bench.behave(worker(Worker { running: false, ..knobs() }));
+    bench.apply_behaviour(worker(Worker { running: false, ..knobs() }));
     assert_eq!(bench.sent_text(), ["UNSUB 1"]);
     bench.run(Span::secs(1));
     assert!(bench.sent_text()[0].ends_with(" +ACK"));
@@ -237,7 +237,7 @@ fn a_worker_acknowledges_after_a_reconnect() {
 #[test]
 fn a_worker_of_a_queue_group_takes_what_is_pushed() {
     let mut bench = Bench::new();
-    bench.behave(worker(Worker { mode: WorkerMode::Queue, ..knobs() }));
+    bench.apply_behaviour(worker(Worker { mode: WorkerMode::Queue, ..knobs() }));
     let request = bench.request();
     bench.answer(&request, r#"{"config":{"deliver_subject":"d","deliver_group":"c"}}"#);
     assert_eq!(bench.sent_text(), ["SUB d c 1"]);
@@ -255,13 +255,13 @@ fn a_subscriber_listens_and_changes_what_it_listens_to() {
         let source = Source::Core { subject: subject.to_owned(), queue: None };
         Behaviour::Subscriber(Box::new(Subscriber { running: true, source }))
     };
-    bench.behave(listen("a.>"));
+    bench.apply_behaviour(listen("a.>"));
     assert_eq!(bench.sent_text(), ["SUB a.> - 1"]);
     bench.send("1", Message::new("a.b", "x"));
     assert_eq!(bench.client().program().expect("it has one").counters().received, 1);
-    bench.behave(listen("b.>"));
+    bench.apply_behaviour(listen("b.>"));
     assert_eq!(bench.sent_text(), ["UNSUB 1", "SUB b.> - 2"]);
-    bench.behave(listen("b.>").with_running(false));
+    bench.apply_behaviour(listen("b.>").with_running(false));
     assert_eq!(bench.sent_text(), ["UNSUB 2"]);
 }
 

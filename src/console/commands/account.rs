@@ -1,6 +1,6 @@
 //! The commands about the account, the connection and JetStream's events.
 
-use crate::console::plan::{account, events, rtt};
+use crate::console::scripts::{account, events, rtt};
 
 use super::{Arg, Command, Flag, Kind, Verb};
 

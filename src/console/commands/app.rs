@@ -1,7 +1,7 @@
 //! Apps and answers by hand: commands that the real CLI lacks.
 
 use crate::client::Behaviour;
-use crate::console::plan::answer;
+use crate::console::scripts::answer;
 
 use super::{Arg, Command, Flag, Kind, Verb};
 

@@ -1,6 +1,6 @@
 //! The load generator.
 
-use crate::console::plan::bench::{core, js, js_publish};
+use crate::console::scripts::bench::{core, js, js_publish};
 
 use super::{Arg, Command, Flag, Kind};
 

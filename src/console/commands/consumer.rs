@@ -1,7 +1,7 @@
 //! Consumers: create, change, look at, take messages from, remove.
 
-use crate::console::plan::consumer::{change, list, state, take};
-use crate::console::plan::{balance, graph};
+use crate::console::scripts::consumer::{change, list, state, take};
+use crate::console::scripts::{balance, graph};
 
 use super::stream::{ALL, GRAPH_HELP};
 use super::{Arg, Command, Flag, Kind, Verb};

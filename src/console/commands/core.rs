@@ -1,6 +1,6 @@
 //! Publish, subscribe, request, reply.
 
-use crate::console::plan::{publish, subscribe, trace};
+use crate::console::scripts::{publish, subscribe, trace};
 
 use super::{Arg, Command, Flag, Kind, Verb};
 

@@ -1,6 +1,6 @@
 //! Key-value buckets: make, change, read, write, watch, tidy up.
 
-use crate::console::plan::kv::{bucket, key, read};
+use crate::console::scripts::kv::{bucket, key, read};
 
 use super::{Arg, Command, Flag, Kind, Verb};
 

@@ -18,7 +18,7 @@ mod stream;
 
 pub(crate) use absent::{ABSENT_FLAGS, find_absent};
 
-use super::plan::{Script, Verb};
+use super::scripts::{Script, Verb};
 
 /// A command, or a group of commands.
 #[derive(Debug)]

@@ -1,6 +1,6 @@
 //! Object stores and their objects.
 
-use crate::console::plan::object::{bucket, change, list, transfer};
+use crate::console::scripts::object::{bucket, change, list, transfer};
 
 use super::{Arg, Command, Flag, Kind, Verb};
 

@@ -1,6 +1,6 @@
 //! Streams: create, change, look at, read, empty, remove.
 
-use crate::console::plan::{
+use crate::console::scripts::{
     balance, cluster, graph, stream_backup, stream_change, stream_find, stream_list, stream_read,
 };
 

@@ -98,7 +98,7 @@ impl Field {
     }
 
     /// Adds the known values. `args` are the arguments of the line.
-    pub(super) fn offer(&mut self, args: &[String], facts: &Facts) {
+    pub(super) fn add_known_values(&mut self, args: &[String], facts: &Facts) {
         self.options = match (self.place, self.flag.name) {
             // Copies are often told apart by the place they come from.
             (FieldKind::Part { of: Kind::Origin, .. }, "transform") => {

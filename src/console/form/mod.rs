@@ -93,7 +93,7 @@ impl Form {
         }
         let mut form = Self { title, fields, path };
         // The other settings that a thing has already would be shown as if they had their defaults.
-        if form.asks() && !form.fields.iter().any(|field| field.before.is_some()) {
+        if form.has_open_fields() && !form.fields.iter().any(|field| field.before.is_some()) {
             form.add_others(command);
         }
         let is_new = form.path.last() == Some(&"add");
@@ -101,7 +101,7 @@ impl Form {
         for field in form.fields.iter_mut().filter(|field| !field.is_fixed) {
             // A new thing needs a new name.
             if !(is_new && field.names_asset()) {
-                field.offer(&args, facts);
+                field.add_known_values(&args, facts);
             }
             field.offered.clone_from(&field.value);
         }
@@ -129,7 +129,7 @@ impl Form {
     }
 
     /// Returns whether there is something to fill in.
-    pub fn asks(&self) -> bool {
+    pub fn has_open_fields(&self) -> bool {
         self.fields.iter().any(|field| !field.is_fixed && field.is_first)
     }
 

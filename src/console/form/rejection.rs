@@ -40,7 +40,7 @@ fn is_general(err_code: u16) -> bool {
 impl Form {
     /// Returns the index of the field that an error of the JetStream API is about. If it says only that the
     /// configuration is invalid, that is the only field that was changed.
-    pub fn rejected(&self, err_code: u16) -> Option<usize> {
+    pub fn rejected_field(&self, err_code: u16) -> Option<usize> {
         let names = fields_of(err_code);
         let shown = || self.fields.iter().enumerate().filter(|(_, field)| !field.is_fixed);
         let is_changed = |field: &Field| field.value != field.offered;

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::console::commands::Kind;
 use crate::console::parse::{Parsed, parse};
-use crate::console::plan::Invocation;
+use crate::console::scripts::Invocation;
 
 /// Returns the commands of the table that run something, with their paths.
 fn all() -> Vec<(String, &'static Command)> {
@@ -106,7 +106,7 @@ fn only_changed_settings_are_written() {
     let mut form = form(line, fill);
     let values: Vec<&str> = form.fields.iter().take(4).map(|field| field.value.as_str()).collect();
     assert_eq!(values, ["ORDERS", "1h", "-1", "workq"]);
-    assert!(form.fields[0].is_fixed && form.asks());
+    assert!(form.fields[0].is_fixed && form.has_open_fields());
     assert_eq!(form.line(), "nats stream edit ORDERS --force");
     form.fields[1].value = String::new();
     form.fields[2].value = "10".to_owned();

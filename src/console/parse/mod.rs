@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use crate::samples::as_command;
 
 use super::commands::{ABSENT_FLAGS, Arg, Command, Flag, Kind, NATS, find_absent};
-use super::plan::{Invocation, Verb};
+use super::scripts::{Invocation, Verb};
 use super::suggest::nearest;
 use super::usage::UsageError;
 

@@ -2,7 +2,7 @@
 
 use crate::console::commands::Kind;
 use crate::console::format::{parse_bytes, percent};
-use crate::console::plan::patterns;
+use crate::console::scripts::patterns;
 use crate::console::suggest::nearest;
 use crate::console::usage::UsageError;
 use crate::nats::subject;

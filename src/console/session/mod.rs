@@ -27,7 +27,7 @@ use super::entry::{Entry, EntryKind, IssuedOp, Output, State};
 use super::facts::Facts;
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
-use super::plan::{self, Invocation, Stop, Verb};
+use super::scripts::{self, Invocation, Stop, Verb};
 use super::usage::{UsageError, help};
 use super::world_facts;
 use super::{reports, servers, template, topology};
@@ -67,13 +67,13 @@ impl Session {
     }
 
     /// Takes the topology of the new world that a line has asked for, if any. The caller replaces the world.
-    pub fn take_beginning(&mut self) -> Option<Topology> {
+    pub fn take_new_topology(&mut self) -> Option<Topology> {
         self.beginning.take()
     }
 
     /// Takes the condition that a line waits for, if any. The caller knows the language of conditions, and
     /// lets time pass.
-    pub fn take_awaited(&mut self) -> Option<String> {
+    pub fn take_wait_condition(&mut self) -> Option<String> {
         self.awaited.take()
     }
 
@@ -106,13 +106,13 @@ impl Session {
     }
 
     /// Adds a file that lines can name. It replaces one of the same name.
-    pub fn offer(&mut self, file: Arc<File>) {
+    pub fn add_file(&mut self, file: Arc<File>) {
         self.files.retain(|known| known.name != file.name);
         self.files.push(file);
     }
 
     /// Returns the object that a line downloaded, if any.
-    pub fn got<'a>(&self, entry: &Entry, world: &'a World) -> Option<&'a Download> {
+    pub fn download_of<'a>(&self, entry: &Entry, world: &'a World) -> Option<&'a Download> {
         let EntryKind::Script { ops, .. } = &entry.what else { return None };
         let (_, client) = world_facts::client(world, &entry.client)?;
         ops.iter().rev().find_map(|issued| {
@@ -148,9 +148,15 @@ impl Session {
                     self.beginning = done.begins;
                     let what = match done.inputs.as_slice() {
                         [] => fixed(done.lines, done.fine),
-                        _ => given(done.lines),
+                        _ => applied(done.lines),
                     };
-                    return Ok(self.keep(line, self.client.clone(), what, done.inputs, world));
+                    return Ok(self.push_entry(
+                        line,
+                        self.client.clone(),
+                        what,
+                        done.inputs,
+                        world,
+                    ));
                 }
                 let client = invocation.client.clone().unwrap_or_else(|| self.client.clone());
                 // A line typed at a console is that console's own, not one typed for an app.
@@ -164,11 +170,11 @@ impl Session {
                 (what, client, input)
             }
         };
-        Ok(self.keep(line, client, what, input.into_iter().collect(), world))
+        Ok(self.push_entry(line, client, what, input.into_iter().collect(), world))
     }
 
     /// Adds a line to the entries.
-    fn keep(
+    fn push_entry(
         &mut self,
         line: &str,
         client: String,
@@ -222,7 +228,7 @@ impl Session {
             Input::Call { client, call } => self.called(client, call, &line, world),
             _ => None,
         };
-        let (client, what) = called.unwrap_or_else(|| (self.client.clone(), given(Vec::new())));
+        let (client, what) = called.unwrap_or_else(|| (self.client.clone(), applied(Vec::new())));
         self.entries.push(Entry {
             line: line.clone(),
             client,
@@ -291,7 +297,7 @@ impl Session {
             invocation.set_file(file);
         }
         let mut run = script(&invocation, &[], world.now());
-        let call = match plan::run(&mut run, &invocation) {
+        let call = match scripts::run(&mut run, &invocation) {
             Err(Stop::Ask(call, _)) => *call,
             Err(Stop::Waiting | Stop::Failed) => return Ok((fixed(run.into_lines(), false), None)),
             Ok(()) => return Ok((fixed(run.into_lines(), true), None)),
@@ -339,7 +345,7 @@ impl Session {
     pub fn forget_after(&mut self, position: u64) {
         self.entries.retain(|entry| match &entry.what {
             EntryKind::Fixed(_) => entry.position <= position,
-            EntryKind::Given(_) | EntryKind::Script { .. } => entry.position < position,
+            EntryKind::Applied(_) | EntryKind::Script { .. } => entry.position < position,
         });
         for entry in &mut self.entries {
             if let EntryKind::Script { ops, finished, .. } = &mut entry.what {
@@ -358,7 +364,7 @@ impl Session {
         let waiting = scripts
             .filter_map(|entry| match &entry.what {
                 EntryKind::Script { ops, .. } => Some(ops),
-                EntryKind::Fixed(_) | EntryKind::Given(_) => None,
+                EntryKind::Fixed(_) | EntryKind::Applied(_) => None,
             })
             .flatten()
             .filter(|issued| issued.position < position && issued.op >= next)
@@ -383,6 +389,6 @@ fn fixed(lines: Vec<Line>, fine: bool) -> EntryKind {
     EntryKind::Fixed(Output { lines, state, err_code: None, next: None })
 }
 
-fn given(lines: Vec<Line>) -> EntryKind {
-    EntryKind::Given(Output { lines, state: State::Done, err_code: None, next: None })
+fn applied(lines: Vec<Line>) -> EntryKind {
+    EntryKind::Applied(Output { lines, state: State::Done, err_code: None, next: None })
 }

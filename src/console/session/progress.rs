@@ -8,8 +8,8 @@ use crate::world::{Input, World};
 use super::{Session, TIMEOUT};
 use crate::console::entry::{Entry, EntryKind, IssuedOp, Output, State};
 use crate::console::line::Line;
-use crate::console::plan::Invocation;
-use crate::console::plan::{self, OpView, Run, Stop};
+use crate::console::scripts::Invocation;
+use crate::console::scripts::{self, OpView, Run, Stop};
 use crate::console::world_facts;
 
 impl Session {
@@ -24,7 +24,7 @@ impl Session {
             }
             let output = self.render(entry, world);
             let client = entry.client.clone();
-            let ends = self.ends(entry, world);
+            let ends = self.end_times(entry, world);
             let asked = match &output.next {
                 Some(input @ Input::Call { call, .. }) if world.check(input).is_ok() => {
                     let ahead = inputs.iter().filter(|input| is_of(input, &client)).count() as u64;
@@ -57,7 +57,7 @@ impl Session {
     }
 
     /// Returns the times when the operations of an entry ended, as far as they have.
-    fn ends(&self, entry: &Entry, world: &World) -> Vec<Option<Time>> {
+    fn end_times(&self, entry: &Entry, world: &World) -> Vec<Option<Time>> {
         let EntryKind::Script { ops, .. } = &entry.what else { return Vec::new() };
         let found = world_facts::client(world, &entry.client);
         let end = |issued: &IssuedOp| {
@@ -96,7 +96,7 @@ impl Session {
     /// time.
     pub fn wakes_at(&self, world: &World) -> Option<Time> {
         let wakes = self.entries.iter().filter_map(|entry| match &entry.what {
-            EntryKind::Script { finished: None, .. } => self.follow(entry, world).1,
+            EntryKind::Script { finished: None, .. } => self.advance(entry, world).1,
             _ => None,
         });
         wakes.filter(|at| *at > world.now()).min()
@@ -106,7 +106,7 @@ impl Session {
     pub fn is_running(&self, world: &World) -> bool {
         let position = world.position();
         self.entries.iter().any(|entry| match &entry.what {
-            EntryKind::Fixed(_) | EntryKind::Given(_) => false,
+            EntryKind::Fixed(_) | EntryKind::Applied(_) => false,
             EntryKind::Script { finished: Some((noticed, _)), .. } if *noticed <= position => false,
             // No one waits for its output.
             EntryKind::Script { is_echo: true, .. } => false,
@@ -120,13 +120,13 @@ impl Session {
             return Output { lines: Vec::new(), state: State::NotYet, err_code: None, next: None };
         }
         match &entry.what {
-            EntryKind::Fixed(output) | EntryKind::Given(output) => output.clone(),
+            EntryKind::Fixed(output) | EntryKind::Applied(output) => output.clone(),
             EntryKind::Script { finished: Some((position, output)), .. }
                 if *position <= world.position() =>
             {
                 output.clone()
             }
-            EntryKind::Script { .. } => self.follow(entry, world).0,
+            EntryKind::Script { .. } => self.advance(entry, world).0,
         }
     }
 
@@ -136,13 +136,13 @@ impl Session {
         if !entry.is_visible_at(world.position()) {
             return None;
         }
-        let (output, wakes) = self.follow(entry, world);
+        let (output, wakes) = self.advance(entry, world);
         wakes.map(|_| Output { state: State::Done, next: None, ..output })
     }
 
     /// Runs the script of an entry as far as possible, and returns its output and the time at which it
     /// continues, if it only waits for that.
-    fn follow(&self, entry: &Entry, world: &World) -> (Output, Option<Time>) {
+    fn advance(&self, entry: &Entry, world: &World) -> (Output, Option<Time>) {
         let EntryKind::Script { invocation, ops, is_echo, .. } = &entry.what else {
             return (self.render(entry, world), None);
         };
@@ -153,7 +153,7 @@ impl Session {
             for issued in ops {
                 match client.op(issued.op) {
                     Some(record) if *record.call == issued.call => {
-                        lasting = record.is_lasting();
+                        lasting = record.runs_until_cancelled();
                         views.push(world_facts::view(world, process, issued, record));
                     }
                     _ => {
@@ -164,9 +164,9 @@ impl Session {
             }
         }
         let mut run = script(invocation, &views, entry.at);
-        let result = plan::run(&mut run, invocation);
+        let result = scripts::run(&mut run, invocation);
         let all_used = run.used() == ops.len();
-        lasting = (lasting || run.is_going_on()) && !run.is_ending();
+        lasting = (lasting || run.is_continuous()) && !run.is_ending();
         let mut lines = run.into_lines();
         let waiting = if lasting { State::Listening } else { State::Running };
         let mut wakes = None;

@@ -174,7 +174,7 @@ fn any_number_can_be_typed() {
             for input in session.interrupt(world) {
                 world.try_apply_input(&input).expect("an interruption");
             }
-            session.take_beginning().map(World::new)
+            session.take_new_topology().map(World::new)
         });
         if std::panic::catch_unwind(typed).is_err() {
             wrong.push(line);

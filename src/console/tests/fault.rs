@@ -208,7 +208,7 @@ fn a_line_begins_a_world_of_any_shape() {
         ("topology chain 5,5,5,5,5,5,5,5", vec![5; 8], ""),
     ] {
         assert!(console.done(line).starts_with("Starting new clusters: us-east"), "{line}");
-        let begun = console.session.take_beginning().unwrap();
+        let begun = console.session.take_new_topology().unwrap();
         let (had, joined) = shape(&begun);
         assert_eq!(had, sizes, "{line}");
         assert!(links.is_empty() || joined == links, "{line}: {joined}");
@@ -222,7 +222,7 @@ fn a_line_begins_a_world_of_any_shape() {
         ("topology hub 1,1,1,1,1,1,1,1,1", "a topology has at most 8 clusters, this one has 9"),
     ] {
         console.refused(line, why);
-        assert_eq!(console.session.take_beginning(), None, "{line}");
+        assert_eq!(console.session.take_new_topology(), None, "{line}");
     }
 }
 

@@ -15,7 +15,8 @@ fn rejected(
     let field = form.fields.iter_mut().find(|field| field.flag.name == changed).expect(changed);
     to.clone_into(&mut field.value);
     let output = console.output_of(&form.line());
-    let found = form.rejected(output.err_code.unwrap_or_else(|| panic!("{line}: {output:?}")))?;
+    let found =
+        form.rejected_field(output.err_code.unwrap_or_else(|| panic!("{line}: {output:?}")))?;
     Some(form.fields[found].flag.name)
 }
 

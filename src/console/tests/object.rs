@@ -139,7 +139,7 @@ fn a_file_that_was_given_to_the_console_can_be_put_and_got() {
     console.types("nats object add FILES");
     let content = Content::file("photo.png", vec![7u8; 200_000]);
     let Content::File(file) = &content else { panic!("no file") };
-    console.session.offer(Arc::clone(file));
+    console.session.add_file(Arc::clone(file));
     let TestConsole { world, session } = &console;
     assert_eq!(session.complete("nats object put FILES ph", world).options, ["photo.png "]);
     console.types("nats object put FILES photo.png");
@@ -150,7 +150,7 @@ fn a_file_that_was_given_to_the_console_can_be_put_and_got() {
     console.types("nats object get FILES photo.png");
     let TestConsole { world, session } = &console;
     let entry = session.entries().last().expect("a line");
-    let got = session.got(entry, world).expect("an object");
+    let got = session.download_of(entry, world).expect("an object");
     assert_eq!(digest(&got.chunks), file.digest);
     // The world keeps the very memory that it was given, not a copy.
     let memory = file.bytes.as_ref().expect("bytes").as_ptr_range();

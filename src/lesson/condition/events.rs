@@ -156,7 +156,7 @@ fn name(event: &Event) -> Option<&'static str> {
             client::Note::Disconnected { .. } => "disconnected",
             client::Note::Received { .. } => "received",
             client::Note::Retried { .. } => "retried",
-            client::Note::KvAppEvent { turn, .. } => match turn {
+            client::Note::KvAppEvent { event, .. } => match event {
                 client::KvAppEvent::Leads => "leads",
                 client::KvAppEvent::StepsDown => "steps-down",
                 client::KvAppEvent::Reloads => "reloads",
@@ -165,7 +165,9 @@ fn name(event: &Event) -> Option<&'static str> {
             client::Note::WorkStarted { .. } => "took",
             client::Note::WorkEnded { .. } => "finished",
             client::Note::StillWorking { .. } => "still-working",
-            client::Note::Behaves { behaviour, .. } if !behaviour.is_running() => "switched-off",
+            client::Note::BehaviourChanged { behaviour, .. } if !behaviour.is_running() => {
+                "switched-off"
+            }
             client::Note::OpEnded { outcome, .. } => match &**outcome {
                 Outcome::Acked { .. } => "published",
                 Outcome::Replies(_) => "answered",

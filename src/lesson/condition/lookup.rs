@@ -161,7 +161,7 @@ pub(super) fn app(world: &World, name: &str, attribute: &str) -> Value {
         "received" => {
             // The operations that are steps of a larger one add what they receive to that one.
             let whole = client.ops().filter(|(_, op)| op.part_of.is_none());
-            let lasting = whole.filter(|(_, op)| op.is_lasting() && !op.own);
+            let lasting = whole.filter(|(_, op)| op.runs_until_cancelled() && !op.own);
             let others: u64 = lasting.map(|(_, op)| op.received_total).sum();
             Value::Number(others + tally.received)
         }

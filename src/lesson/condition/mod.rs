@@ -87,7 +87,7 @@ impl Condition {
     }
 
     /// Returns the current values, for a message that explains why it does not hold: `messages is 2`.
-    pub fn seen(&self, world: &World, context: &Context) -> String {
+    pub fn describe_values(&self, world: &World, context: &Context) -> String {
         let found = self.tests.first().and_then(|test| test.left.found(world));
         let tests: Vec<Test> = match found {
             None => self.tests.clone(),
@@ -100,12 +100,13 @@ impl Condition {
         if tests.is_empty() {
             return "there is none".to_owned();
         }
-        let seen: Vec<String> = tests.iter().map(|test| test.seen(world, context)).collect();
+        let seen: Vec<String> =
+            tests.iter().map(|test| test.describe_values(world, context)).collect();
         seen.join(", ")
     }
 
     /// Returns the time at which its result changes even if nothing happens, if it depends on the time.
-    pub fn turns_at(&self, context: &Context) -> Option<Time> {
+    pub fn changes_at(&self, context: &Context) -> Option<Time> {
         self.tests.iter().find_map(|test| match (&test.left, &test.right) {
             (Query::Elapsed, Some((_, Term::Literal(Value::Span(span))))) => {
                 Some(context.at + *span)
@@ -142,7 +143,7 @@ impl Test {
     fn holds(&self, world: &World, context: &Context) -> bool {
         let left = self.left.answer(world, context);
         let holds = match &self.right {
-            None => left.is_something(),
+            None => left.is_truthy(),
             Some((operator, term)) => {
                 let right = match term {
                     Term::Literal(value) => value.clone(),
@@ -167,7 +168,7 @@ impl Test {
         }
     }
 
-    fn seen(&self, world: &World, context: &Context) -> String {
+    fn describe_values(&self, world: &World, context: &Context) -> String {
         let now = format!("{} is {}", self.left, self.left.answer(world, context));
         match &self.right {
             Some((_, Term::Before(_))) => {

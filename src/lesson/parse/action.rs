@@ -27,7 +27,7 @@ pub(super) fn of_kind(
         "run" => typed(number, line, console_client),
         "app" => Ok(give(Input::AddClient(app::app(number, line)?))),
         "set" => {
-            let (app, knobs) = app::turned(number, line)?;
+            let (app, knobs) = app::knob_changes(number, line)?;
             Ok(LessonAction { line: number, kind: ActionKind::SetKnobs { app, knobs } })
         }
         "fault" => Ok(LessonAction { line: number, kind: fault(number, line)? }),

@@ -73,7 +73,10 @@ fn button(knobs: &mut Vec<(String, String)>) -> Result<(String, String), String>
 }
 
 /// Parses `APP KNOB=VALUE…`, the line that changes knobs of an app.
-pub(super) fn turned(number: u32, line: &str) -> ParseResult<(String, Vec<(String, String)>)> {
+pub(super) fn knob_changes(
+    number: u32,
+    line: &str,
+) -> ParseResult<(String, Vec<(String, String)>)> {
     let words = shlex::split(line).ok_or((number, "a quote is not closed".to_owned()))?;
     match words.as_slice() {
         [app, knobs @ ..] if !knobs.is_empty() => {
@@ -87,7 +90,7 @@ pub(super) fn turned(number: u32, line: &str) -> ParseResult<(String, Vec<(Strin
 ///
 /// # Errors
 /// What is wrong with a knob, and what would be right.
-pub(in crate::lesson) fn turn(
+pub(in crate::lesson) fn set_knobs(
     behaviour: &Behaviour,
     knobs: &[(String, String)],
 ) -> Result<Behaviour, String> {
@@ -200,7 +203,7 @@ mod tests {
     fn knobs_are_turned_one_by_one() {
         let Ok(before) = behaviour("w1 us-east worker processing=2s") else { panic!("a worker") };
         let knobs = [("crash".to_owned(), "100%".to_owned())];
-        let Ok(Behaviour::Worker(worker)) = turn(&before, &knobs) else { panic!("a worker") };
+        let Ok(Behaviour::Worker(worker)) = set_knobs(&before, &knobs) else { panic!("a worker") };
         assert_eq!((worker.processing, worker.crash), (Span::secs(2), Ratio::percent(100)));
     }
 

@@ -14,14 +14,14 @@ const BLOCKS: &[&str] =
     &["run", "app", "set", "fault", "until", "check", "ask", "goal", "code", "show"];
 
 /// Returns the lines without blank ones, comments and outer spaces.
-fn said<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {
+fn significant_lines<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {
     let trimmed = lines.iter().map(|(number, line)| (*number, line.trim()));
     trimmed.filter(|(_, line)| !line.is_empty() && !line.starts_with("# ")).collect()
 }
 
 /// Parses what a step shows besides what its items imply: `event NAME WORDS…` and `panel NAME`.
 pub(super) fn show(number: u32, lines: &[Line<'_>], show: &mut Show) -> ParseResult<()> {
-    let lines = said(lines);
+    let lines = significant_lines(lines);
     if lines.is_empty() {
         return Err((number, "nothing is in this show block".to_owned()));
     }
@@ -50,7 +50,7 @@ pub(super) fn show(number: u32, lines: &[Line<'_>], show: &mut Show) -> ParseRes
 /// Parses a block: the words after its fence, the number of that line, and the lines inside.
 pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let (kind, rest) = info.split_once(' ').unwrap_or((info, ""));
-    let lines = said(lines);
+    let lines = significant_lines(lines);
     if !BLOCKS.contains(&kind) {
         return Err((number, unknown("block", kind, BLOCKS.iter().copied())));
     }
@@ -64,12 +64,12 @@ pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> ParseResult<P
                 Some(("as", app)) => Some(app),
                 _ => return Err((number, format!("write run, or run as=APP, not {info:?}"))),
             };
-            doing(kind, &lines, console_client)
+            actions(kind, &lines, console_client)
         }
         _ if !rest.trim().is_empty() => {
             Err((number, format!("a {kind} block takes nothing after its name, not {rest:?}")))
         }
-        "app" | "set" | "fault" => doing(kind, &lines, None),
+        "app" | "set" | "fault" => actions(kind, &lines, None),
         "until" => until(number, &lines),
         "check" => Ok(Part::Check(conditions(&lines)?)),
         "ask" => ask(number, &lines),
@@ -80,7 +80,7 @@ pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> ParseResult<P
     }
 }
 
-fn doing(kind: &str, lines: &[Line<'_>], console_client: Option<&str>) -> ParseResult<Part> {
+fn actions(kind: &str, lines: &[Line<'_>], console_client: Option<&str>) -> ParseResult<Part> {
     let mut actions = Vec::new();
     for (number, line) in lines {
         actions.push(action::of_kind(kind, *number, line, console_client)?);

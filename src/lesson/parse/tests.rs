@@ -119,7 +119,7 @@ fn a_whole_lesson_is_read() {
     let Part::Ask(ask) = &first.items[2].part else { panic!("a prediction") };
     assert_eq!((ask.choices.len(), ask.expected), (2, 1));
     assert_eq!(prose::plain(&ask.choices[1].label), "two, surely");
-    let Part::Do(actions) = &first.items[3].part else { panic!("deeds") };
+    let Part::Do(actions) = &first.items[3].part else { panic!("actions") };
     assert_eq!(
         actions.iter().map(|action| action.kind.clone()).collect::<Vec<_>>(),
         [

@@ -6,7 +6,7 @@ use crate::world::{Input, World};
 
 use crate::lesson::model::{ActionKind, Goal, LessonAction, PATIENCE, Part};
 
-use crate::lesson::parse::app::turn;
+use crate::lesson::parse::app::set_knobs;
 
 use super::{LessonEvent, Playthrough};
 
@@ -38,7 +38,7 @@ impl ActionQueue {
 impl Playthrough {
     /// Continues the actions in progress: returns the inputs for now (none if it must wait for the engine),
     /// or nothing if there is nothing to do.
-    pub(super) fn work_on(&mut self, world: &World) -> Option<Vec<Input>> {
+    pub(super) fn poll_actions(&mut self, world: &World) -> Option<Vec<Input>> {
         let mut inputs = self.session.poll(world);
         let Some(work) = self.work.as_mut() else {
             // A line that the lesson did not wait for may still be running.
@@ -54,7 +54,7 @@ impl Playthrough {
                 let what = format!("{:?} gets no answer within {PATIENCE}", entry.line);
                 let (item, line) = (work.at.1, work.line());
                 work.entry = None;
-                self.mark(world, LessonEvent::Failed { item, line, what });
+                self.record(world, LessonEvent::Failed { item, line, what });
                 return Some(inputs);
             }
             work.entry = None;
@@ -80,12 +80,12 @@ impl Playthrough {
         let refused = match self.begin(&action, world) {
             Ok(mut more) => {
                 inputs.append(&mut more);
-                return if inputs.is_empty() { self.work_on(world) } else { Some(inputs) };
+                return if inputs.is_empty() { self.poll_actions(world) } else { Some(inputs) };
             }
             Err(refused) => refused,
         };
-        self.mark(world, LessonEvent::Failed { item, line: action.line, what: refused });
-        self.work_on(world)
+        self.record(world, LessonEvent::Failed { item, line: action.line, what: refused });
+        self.poll_actions(world)
     }
 
     /// Starts an action: returns its inputs for the world, or why it is impossible.
@@ -108,7 +108,7 @@ impl Playthrough {
                 let Some(program) = client.program() else {
                     return Err(format!("{app} has no knobs: it does nothing by itself"));
                 };
-                let behaviour = turn(program.behaviour(), knobs)?;
+                let behaviour = set_knobs(program.behaviour(), knobs)?;
                 Input::SetBehaviour { client: app.clone(), behaviour }
             }
             ActionKind::Await(condition) => {
@@ -119,7 +119,7 @@ impl Playthrough {
                 return Err(format!(
                     "{:?} does not come true: {}",
                     condition.text,
-                    condition.seen(world, &context)
+                    condition.describe_values(world, &context)
                 ));
             }
             ActionKind::Change(change) => return change.inputs(world),
@@ -131,20 +131,20 @@ impl Playthrough {
     }
 
     /// Returns the time at which a typed line has been waited for long enough.
-    pub(super) fn gives_up_at(&self) -> Option<Time> {
+    pub(super) fn command_deadline(&self) -> Option<Time> {
         let typed = self.work.as_ref()?.entry?;
         self.session.entries().get(typed).map(|entry| entry.at + PATIENCE + Span(1))
     }
 
     /// Returns whether all actions of this item are done.
-    pub(super) fn is_worked_off(&self, at: (usize, usize)) -> bool {
+    pub(super) fn are_actions_done(&self, at: (usize, usize)) -> bool {
         self.work.as_ref().is_some_and(|work| {
             work.at == at && work.next >= work.actions.len() && work.entry.is_none()
         })
     }
 
     /// Returns whether a goal is being reached for the learner.
-    pub fn is_doing(&self) -> bool {
+    pub fn is_solving_goal(&self) -> bool {
         let at = self.place();
         self.goal().is_some() && self.work.as_ref().is_some_and(|work| work.at == at)
     }
@@ -173,7 +173,7 @@ impl Playthrough {
     }
 
     /// Reaches a goal for the learner. False if no goal is open.
-    pub fn do_it(&mut self) -> bool {
+    pub fn solve_goal(&mut self) -> bool {
         let at = self.place();
         let Some(goal) = self.goal() else { return false };
         if self.work.as_ref().is_some_and(|work| work.at == at) || self.seen < self.log.len() {

@@ -1,6 +1,6 @@
 //! A lesson being played.
 //!
-//! It keeps a log of marks, which record what happened in the lesson, each with its position in history. The
+//! It keeps a log of entries, which record what happened in the lesson, each with its position in history. The
 //! text to show at any moment follows from the log and the position, so it goes back when history does.
 //! Inputs are given only once: the lesson continues only at the end of its branch ([`Playthrough::poll`]).
 //!
@@ -93,11 +93,11 @@ pub struct Playthrough {
     lesson: Arc<Lesson>,
     session: Session,
     log: Vec<LogEntry>,
-    /// The number of marks that the reader has passed.
+    /// The number of entries that the reader has passed.
     seen: usize,
     /// The position of history that `seen` was last set for.
     followed: u64,
-    /// The highest number of marks ever shown to the reader; text that was shown stays.
+    /// The highest number of entries ever shown to the reader; text that was shown stays.
     shown: usize,
     /// The predictions, by step and item; an inner nothing if the reader declined to choose.
     chosen: BTreeMap<(usize, usize), Option<usize>>,
@@ -133,7 +133,7 @@ impl Playthrough {
             looks: Vec::new(),
             spreads_until: None,
         };
-        play.mark(world, LessonEvent::Entered(0));
+        play.record(world, LessonEvent::Entered(0));
         play
     }
 
@@ -148,26 +148,26 @@ impl Playthrough {
     }
 
     /// Returns the world as the current step found it.
-    pub fn began(&self) -> Option<&World> {
+    pub fn world_at_step_start(&self) -> Option<&World> {
         let entered = LessonEvent::Entered(self.step());
-        self.log.iter().rfind(|mark| mark.event == entered).map(|mark| &mark.world)
+        self.log.iter().rfind(|entry| entry.event == entered).map(|entry| &entry.world)
     }
 
-    /// Returns all marks, in order.
+    /// Returns all entries, in order.
     pub fn log(&self) -> &[LogEntry] {
         &self.log
     }
 
     /// Returns the differences from the lesson's text so far, each with its line.
     pub fn failures(&self) -> impl Iterator<Item = (u32, &str)> {
-        self.log.iter().filter_map(|mark| match &mark.event {
+        self.log.iter().filter_map(|entry| match &entry.event {
             LessonEvent::Failed { line, what, .. } => Some((*line, what.as_str())),
             _ => None,
         })
     }
 
     /// Records that the learner looked at something. Poll the lesson afterwards, as after any action.
-    pub fn look(&mut self, looked: ViewedItem) {
+    pub fn record_view(&mut self, looked: ViewedItem) {
         if !self.looks.contains(&looked) {
             self.looks.push(looked);
             self.looked = None;
@@ -181,7 +181,7 @@ impl Playthrough {
             return PollResult::Wait(waiting);
         }
         let waiting = loop {
-            if let Some(inputs) = self.work_on(world) {
+            if let Some(inputs) = self.poll_actions(world) {
                 if !inputs.is_empty() {
                     self.looked = None;
                     return PollResult::Apply(inputs);
@@ -222,7 +222,7 @@ impl Playthrough {
         match part {
             Part::Prose(_) | Part::Code(_) => self.pass(world, at),
             Part::Do(actions) => {
-                if self.is_worked_off(at) {
+                if self.are_actions_done(at) {
                     self.pass(world, at);
                 } else {
                     self.work = Some(ActionQueue::new(at, actions.clone()));
@@ -239,7 +239,7 @@ impl Playthrough {
             }
             Part::Check(conditions) => {
                 for (line, what) in self.broken(world, conditions) {
-                    self.mark(world, LessonEvent::Failed { item: at.1, line, what });
+                    self.record(world, LessonEvent::Failed { item: at.1, line, what });
                 }
                 self.pass(world, at);
             }
@@ -251,7 +251,7 @@ impl Playthrough {
             }
             Part::Goal(goal) => {
                 let waiting = WaitReason::Goal(at.1);
-                if !self.is_worked_off(at) {
+                if !self.are_actions_done(at) {
                     if !self.all_hold(world, &goal.when) {
                         return Some(waiting);
                     }
@@ -277,8 +277,8 @@ impl Playthrough {
             self.pass(world, at);
             return None;
         }
-        if matches!(self.log.last().map(|mark| &mark.event), Some(LessonEvent::Failed { item, .. }) if *item == at.1)
-        {
+        let last = self.log.last().map(|entry| &entry.event);
+        if matches!(last, Some(LessonEvent::Failed { item, .. }) if *item == at.1) {
             return Some(WaitReason::Stuck);
         }
         let since = *self.waits_since.get_or_insert(world.now());
@@ -287,7 +287,7 @@ impl Playthrough {
         }
         for (line, what) in self.broken(world, conditions) {
             let what = format!("{what}, after {within} of waiting");
-            self.mark(world, LessonEvent::Failed { item: at.1, line, what });
+            self.record(world, LessonEvent::Failed { item: at.1, line, what });
         }
         Some(WaitReason::Stuck)
     }
@@ -319,7 +319,7 @@ impl Playthrough {
 
     /// Returns the next time at which a wait may end without any event.
     fn next_wake(&self, world: &World) -> Option<Time> {
-        let console = self.session.wakes_at(world).into_iter().chain(self.gives_up_at());
+        let console = self.session.wakes_at(world).into_iter().chain(self.command_deadline());
         let console = console.chain(self.spreads_until);
         let console = console.filter(|at| *at > world.now()).min();
         let next = self.lesson.item(self.place());
@@ -329,7 +329,7 @@ impl Playthrough {
             _ => return console,
         };
         let context = self.context(world);
-        let turns = conditions.iter().filter_map(|condition| condition.turns_at(&context));
+        let turns = conditions.iter().filter_map(|condition| condition.changes_at(&context));
         let late = self.waits_since.map(|since| since + within + Span(1));
         turns.chain(late).chain(console).filter(|at| *at > world.now()).min()
     }
@@ -357,8 +357,8 @@ impl Playthrough {
             LessonEvent::Passed(passed) => asks && passed + 1 == at.1,
             _ => false,
         };
-        let from = self.log.iter().rev().find(|mark| opens(&mark.event));
-        let context = Context::now(from.map_or(world, |mark| &mark.world));
+        let from = self.log.iter().rev().find(|entry| opens(&entry.event));
+        let context = Context::now(from.map_or(world, |entry| &entry.world));
         Context { looked: self.looks.clone(), ..context }
     }
 
@@ -373,7 +373,7 @@ impl Playthrough {
         let broken = conditions.iter().filter(|condition| !condition.holds(world, &context));
         broken
             .map(|condition| {
-                let seen = condition.seen(world, &context);
+                let seen = condition.describe_values(world, &context);
                 (condition.line, format!("{:?} does not hold: {seen}", condition.text))
             })
             .collect()
@@ -383,7 +383,7 @@ impl Playthrough {
     fn pass(&mut self, world: &World, (step, item): (usize, usize)) {
         self.waits_since = None;
         self.work = None;
-        self.mark(world, LessonEvent::Passed(item));
+        self.record(world, LessonEvent::Passed(item));
         let lesson = Arc::clone(&self.lesson);
         let Some(items) = lesson.steps.get(step).map(|step| &step.items) else { return };
         let is_goal = items.get(item).is_some_and(|item| matches!(item.part, Part::Goal(_)));
@@ -402,12 +402,12 @@ impl Playthrough {
         let item = at.1;
         if ask.choices.iter().all(|choice| choice.value != value) {
             let what = format!("the engine answers {value}, which is none of the choices");
-            self.mark(world, LessonEvent::Failed { item, line, what });
+            self.record(world, LessonEvent::Failed { item, line, what });
         }
-        self.mark(world, LessonEvent::Answered(item, value));
+        self.record(world, LessonEvent::Answered(item, value));
     }
 
-    fn mark(&mut self, world: &World, event: LessonEvent) {
+    fn record(&mut self, world: &World, event: LessonEvent) {
         if matches!(event, LessonEvent::Entered(_) | LessonEvent::Passed(_)) {
             self.looks.clear();
         }
@@ -422,11 +422,11 @@ impl Playthrough {
     }
 }
 
-/// Returns the place of the item that comes after these marks.
+/// Returns the place of the item that comes after these entries.
 fn place_after(log: &[LogEntry]) -> (usize, usize) {
     let mut place = (0, 0);
-    for mark in log {
-        match mark.event {
+    for entry in log {
+        match entry.event {
             LessonEvent::Entered(step) => place = (step, 0),
             LessonEvent::Passed(item) => place.1 = item + 1,
             LessonEvent::Answered(..) | LessonEvent::Failed { .. } => {}

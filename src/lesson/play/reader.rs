@@ -26,14 +26,14 @@ pub struct PredictionState {
 }
 
 impl Playthrough {
-    /// Returns the marks that the reader has passed.
+    /// Returns the entries that the reader has passed.
     fn behind(&self) -> &[LogEntry] {
         &self.log[..self.seen]
     }
 
     /// Returns the reader's step.
     pub fn step(&self) -> usize {
-        let entered = self.behind().iter().rev().find_map(|mark| match mark.event {
+        let entered = self.behind().iter().rev().find_map(|entry| match entry.event {
             LessonEvent::Entered(step) => Some(step),
             _ => None,
         });
@@ -41,19 +41,23 @@ impl Playthrough {
     }
 
     /// Returns the last step that was entered.
-    pub fn furthest(&self) -> usize {
-        self.log.iter().filter(|mark| matches!(mark.event, LessonEvent::Entered(_))).count().max(1)
+    pub fn furthest_step(&self) -> usize {
+        self.log
+            .iter()
+            .filter(|entry| matches!(entry.event, LessonEvent::Entered(_)))
+            .count()
+            .max(1)
             - 1
     }
 
-    /// Returns the number of marks that the reader has passed.
-    pub const fn seen(&self) -> usize {
+    /// Returns the number of entries that the reader has passed.
+    pub const fn entries_read(&self) -> usize {
         self.seen
     }
 
-    /// Puts the reader after this number of marks, at this position of history.
-    pub fn read_to(&mut self, marks: usize, position: u64) {
-        self.seen = marks.clamp(1, self.log.len().max(1));
+    /// Puts the reader after this number of entries, at this position of history.
+    pub fn set_read_position(&mut self, entries: usize, position: u64) {
+        self.seen = entries.clamp(1, self.log.len().max(1));
         self.followed = position;
     }
 
@@ -74,14 +78,14 @@ impl Playthrough {
 
     /// Returns the reason why the lesson waits, if the reader has seen everything up to there, even if they
     /// have stepped back in history.
-    pub fn awaits(&self) -> Option<WaitReason> {
+    pub fn pending_wait(&self) -> Option<WaitReason> {
         let has_seen_all = self.shown.max(self.seen) >= self.log.len();
         self.looked.map(|(_, waiting)| waiting).filter(|_| has_seen_all)
     }
 
-    /// Returns the marks of the reader's step that they have seen, even if they have stepped back in history.
+    /// Returns the entries of the reader's step that they have seen, even if they have stepped back in history.
     fn own(&self) -> &[LogEntry] {
-        let entered = |mark: &LogEntry| matches!(mark.event, LessonEvent::Entered(_));
+        let entered = |entry: &LogEntry| matches!(entry.event, LessonEvent::Entered(_));
         let from = self.behind().iter().rposition(entered).unwrap_or(0);
         let until = self.log.iter().skip(from + 1).position(entered);
         let until = until.map_or(self.log.len(), |more| from + 1 + more);
@@ -95,15 +99,15 @@ impl Playthrough {
     }
 
     /// Returns whether an open task is already done, but the reader has not seen it yet.
-    pub fn is_done_unseen(&self, item: usize) -> bool {
+    pub fn is_done_unrevealed(&self, item: usize) -> bool {
         let unseen = self.log.iter().skip(self.shown.max(self.seen));
-        let mut own = unseen.take_while(|mark| !matches!(mark.event, LessonEvent::Entered(_)));
-        own.any(|mark| mark.event == LessonEvent::Passed(item))
+        let mut own = unseen.take_while(|entry| !matches!(entry.event, LessonEvent::Entered(_)));
+        own.any(|entry| entry.event == LessonEvent::Passed(item))
     }
 
     /// Returns the item that was passed last at the reader's place.
-    pub fn here(&self) -> Option<usize> {
-        let passed = self.behind().iter().rev().map_while(|mark| match mark.event {
+    pub fn last_passed_item(&self) -> Option<usize> {
+        let passed = self.behind().iter().rev().map_while(|entry| match entry.event {
             LessonEvent::Entered(_) => None,
             LessonEvent::Passed(item) => Some(Some(item)),
             _ => Some(None),
@@ -114,8 +118,8 @@ impl Playthrough {
     fn items_of(&self, own: &[LogEntry]) -> Vec<(usize, ItemState)> {
         let mut items: Vec<(usize, ItemState)> = Vec::new();
         let mut failed: Option<(usize, String)> = None;
-        for mark in own {
-            match &mark.event {
+        for entry in own {
+            match &entry.event {
                 LessonEvent::Failed { item, what, .. } => failed = Some((*item, what.clone())),
                 LessonEvent::Passed(item) => {
                     let own = failed.take_if(|(of, _)| of == item);
@@ -139,7 +143,7 @@ impl Playthrough {
     /// Returns the state of a prediction in the reader's step.
     pub fn prediction_state(&self, item: usize) -> PredictionState {
         let step = self.step();
-        let value = self.own().iter().find_map(|mark| match &mark.event {
+        let value = self.own().iter().find_map(|entry| match &entry.event {
             LessonEvent::Answered(of, value) if *of == item => Some(value.clone()),
             _ => None,
         });
@@ -156,22 +160,22 @@ impl Playthrough {
         }
     }
 
-    /// Returns its log, each mark with the step it belongs to.
+    /// Returns its log, each entry with the step it belongs to.
     pub fn log_by_step(&self) -> impl Iterator<Item = (usize, &LogEntry)> {
         let mut step = 0;
-        self.log.iter().map(move |mark| {
-            if let LessonEvent::Entered(entered) = mark.event {
+        self.log.iter().map(move |entry| {
+            if let LessonEvent::Entered(entered) = entry.event {
                 step = entered;
             }
-            (step, mark)
+            (step, entry)
         })
     }
 
-    /// Returns the items that were passed, each with its place and its mark.
-    pub fn passed(&self) -> impl Iterator<Item = ((usize, usize), &Item, &LogEntry)> {
-        self.log_by_step().filter_map(|(step, mark)| match mark.event {
+    /// Returns the items that were passed, each with its place and its entry.
+    pub fn passed_items(&self) -> impl Iterator<Item = ((usize, usize), &Item, &LogEntry)> {
+        self.log_by_step().filter_map(|(step, entry)| match entry.event {
             LessonEvent::Passed(item) => {
-                Some(((step, item), self.lesson.item((step, item))?, mark))
+                Some(((step, item), self.lesson.item((step, item))?, entry))
             }
             _ => None,
         })
@@ -197,34 +201,34 @@ impl Playthrough {
         true
     }
 
-    /// Goes on to the next step. If it was entered before, returns the mark to go to; at the end of the log,
+    /// Goes on to the next step. If it was entered before, returns the entry to go to; at the end of the log,
     /// enters it at this moment of the world. Nothing if the step is not over yet.
     pub fn next(&mut self, world: &crate::world::World) -> Option<LogEntry> {
         let step = self.step();
-        if step < self.furthest()
-            && let Some(mark) = self.go_to(step + 1)
+        if step < self.furthest_step()
+            && let Some(entry) = self.go_to(step + 1)
         {
-            return Some(mark);
+            return Some(entry);
         }
         if self.waiting() != Some(WaitReason::Next) {
             return None;
         }
         self.looked = None;
         self.waits_since = None;
-        self.mark(world, LessonEvent::Entered(step + 1));
+        self.record(world, LessonEvent::Entered(step + 1));
         self.log.last().cloned()
     }
 
-    /// Goes to the last mark of a step that was entered before, and returns it.
+    /// Goes to the last entry of a step that was entered before, and returns it.
     pub fn go_to(&mut self, step: usize) -> Option<LogEntry> {
         let last = self.end_of(step)?;
-        let mark = self.log.get(last)?.clone();
-        self.followed = mark.position;
+        let entry = self.log.get(last)?.clone();
+        self.followed = entry.position;
         self.seen = last + 1;
-        Some(mark)
+        Some(entry)
     }
 
-    /// Returns the index in the log of the last mark of a step that was entered before.
+    /// Returns the index in the log of the last entry of a step that was entered before.
     fn end_of(&self, step: usize) -> Option<usize> {
         let place = self.place_of(&LessonEvent::Entered(step))?;
         let next = self.place_of(&LessonEvent::Entered(step + 1)).filter(|next| *next > place);
@@ -243,32 +247,32 @@ impl Playthrough {
         let items = &self.lesson.steps.get(step)?.items;
         let asks = items.iter().any(|item| matches!(item.part, Part::Ask(_) | Part::Goal(_)));
         let place = self.place_of(&LessonEvent::Entered(step)).filter(|place| *place > 0)?;
-        (step == self.furthest() && !asks).then(|| {
+        (step == self.furthest_step() && !asks).then(|| {
             let mut before = self.clone();
-            before.cut(place);
+            before.truncate_log(place);
             before
         })
     }
 
-    /// Returns the last index in the log of such a mark.
+    /// Returns the last index in the log of such an entry.
     fn place_of(&self, event: &LessonEvent) -> Option<usize> {
-        self.log.iter().rposition(|mark| mark.event == *event)
+        self.log.iter().rposition(|entry| entry.event == *event)
     }
 
     /// Restarts the reader's step: its questions and tasks are open again, and everything later is removed.
-    /// Returns the mark to go to, on a new branch.
+    /// Returns the entry to go to, on a new branch.
     pub fn restart(&mut self) -> Option<LogEntry> {
         let step = self.step();
         let place = self.place_of(&LessonEvent::Entered(step))?;
-        let mark = self.log.get(place)?.clone();
+        let entry = self.log.get(place)?.clone();
         self.chosen.retain(|(of, _), _| *of < step);
-        self.cut(place + 1);
-        Some(mark)
+        self.truncate_log(place + 1);
+        Some(entry)
     }
 
-    /// Truncates the log to this many marks.
-    pub fn cut(&mut self, marks: usize) {
-        self.log.truncate(marks.max(1));
+    /// Truncates the log to this many entries.
+    pub fn truncate_log(&mut self, entries: usize) {
+        self.log.truncate(entries.max(1));
         let Some(last) = self.log.last() else { return };
         self.session.forget_after(last.position);
         self.followed = last.position;
@@ -283,21 +287,21 @@ impl Playthrough {
     }
 
     /// Copies the choices and the progress of the reader from another run of the same lesson.
-    pub fn read_as(&mut self, other: &Self) {
+    pub fn copy_progress_from(&mut self, other: &Self) {
         self.chosen.clone_from(&other.chosen);
         self.shown = other.shown.min(self.log.len());
     }
 
     /// Follows history to a position of the lesson's branch.
-    pub fn follow(&mut self, position: u64) {
-        // Several marks may share a position; a reader who went back to one of them stays there.
+    pub fn follow_history(&mut self, position: u64) {
+        // Several entries may share a position; a reader who went back to one of them stays there.
         if self.followed != position {
             self.followed = position;
             // A step is entered by going on, not because the one before is shown again up to its end.
-            let before = self.log.partition_point(|mark| mark.position < position);
+            let before = self.log.partition_point(|entry| entry.position < position);
             let mut later = self.log.iter().skip(before);
-            let is_later = |mark: &LogEntry| {
-                mark.position > position || matches!(mark.event, LessonEvent::Entered(_))
+            let is_later = |entry: &LogEntry| {
+                entry.position > position || matches!(entry.event, LessonEvent::Entered(_))
             };
             self.seen = later.position(is_later).map_or(self.log.len(), |n| before + n).max(1);
         }
@@ -305,19 +309,19 @@ impl Playthrough {
 
     /// Returns whether the learner may act at this position without leaving the lesson: a task is open there,
     /// and the reader has not seen it done. `unseen`: what follows this position was not shown yet.
-    pub fn lets_act(&self, position: u64, unseen: bool) -> bool {
+    pub fn allows_input_at(&self, position: u64, unseen: bool) -> bool {
         let known =
-            self.log.partition_point(|mark| mark.position <= position).max(self.seen.min(1));
+            self.log.partition_point(|entry| entry.position <= position).max(self.seen.min(1));
         let (behind, later) = self.log.split_at(known.min(self.log.len()));
         let next = self.lesson.item(place_after(behind));
         let is_goal = next.is_some_and(|item| matches!(item.part, Part::Goal(_)));
         is_goal
-            && (unseen || !later.iter().any(|mark| matches!(mark.event, LessonEvent::Passed(_))))
+            && (unseen || !later.iter().any(|entry| matches!(entry.event, LessonEvent::Passed(_))))
     }
 
     /// Removes everything in the lesson after this position, because history branches here.
     pub fn forget_after(&mut self, position: u64) {
-        let kept = self.log.partition_point(|mark| mark.position <= position).max(1);
+        let kept = self.log.partition_point(|entry| entry.position <= position).max(1);
         if kept < self.log.len() {
             self.log.truncate(kept);
             self.spreads_until = None;

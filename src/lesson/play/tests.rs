@@ -13,7 +13,7 @@ struct Table {
 impl Table {
     fn new() -> Self {
         let lesson = small_lesson();
-        let world = World::new(lesson.beginning().unwrap()).unwrap();
+        let world = World::new(lesson.initial_topology().unwrap()).unwrap();
         let play = Playthrough::new(lesson, &world);
         Self { play, history: History::new(world, KEYFRAME_INTERVAL) }
     }
@@ -37,9 +37,9 @@ impl Table {
         view.best().unwrap().stream.store().state().messages
     }
 
-    fn to(&mut self, mark: &LogEntry) {
-        self.history.seek(mark.position);
-        self.history.idle_until(mark.at);
+    fn to(&mut self, entry: &LogEntry) {
+        self.history.seek(entry.position);
+        self.history.idle_until(entry.at);
     }
 
     fn items(&self) -> Vec<usize> {
@@ -75,7 +75,7 @@ fn a_lesson_waits_for_the_reader_the_engine_and_the_learner() {
     assert!(table.play.next(table.history.cursor()).is_some());
     assert_eq!(table.run(), WaitReason::Goal(0));
     assert!(table.play.next(table.history.cursor()).is_none(), "the goal is not reached");
-    assert!(table.play.lets_act(table.history.cursor().position(), false));
+    assert!(table.play.allows_input_at(table.history.cursor().position(), false));
     table.history.apply_input(publish("by hand"));
     while table.messages() < 3 && table.history.forward() {}
     assert_eq!(table.run(), WaitReason::End);
@@ -90,21 +90,21 @@ fn going_back_restores_text_and_world_and_gives_nothing_twice() {
     table.run();
     table.play.next(table.history.cursor());
     table.run();
-    table.play.do_it();
+    table.play.solve_goal();
     assert_eq!(table.run(), WaitReason::End);
-    let (digest, marks) = (table.history.cursor().digest(), table.play.log().len());
-    let mark = table.play.go_to(0).unwrap();
-    table.to(&mark);
+    let (digest, entries) = (table.history.cursor().digest(), table.play.log().len());
+    let entry = table.play.go_to(0).unwrap();
+    table.to(&entry);
     assert_eq!((table.messages(), table.play.step()), (2, 0));
     assert_eq!(table.items(), [0, 1, 2, 3, 4], "the step is there as it was left");
     assert!(!table.play.is_at_end());
     // Forward again, through the same history.
     while !table.history.at_head() && table.history.forward() {
-        table.play.follow(table.history.cursor().position());
+        table.play.follow_history(table.history.cursor().position());
     }
     assert_eq!((table.messages(), table.play.step()), (3, 1));
     assert!(table.play.is_at_end());
-    assert_eq!(table.play.log().len(), marks);
+    assert_eq!(table.play.log().len(), entries);
     assert_eq!(table.history.cursor().digest(), digest);
 }
 
@@ -116,18 +116,18 @@ fn a_goal_can_be_reached_in_another_way() {
     table.run();
     table.play.next(table.history.cursor());
     table.run();
-    assert!(table.play.do_it());
-    assert!(!table.play.do_it(), "it is being done");
+    assert!(table.play.solve_goal());
+    assert!(!table.play.solve_goal(), "it is being done");
     assert_eq!(table.run(), WaitReason::End);
     let first = table.history.current();
-    let entered = table.play.log().iter().find(|mark| mark.event == LessonEvent::Entered(1));
-    let mark = entered.unwrap().clone();
-    table.to(&mark);
-    assert!(!table.play.lets_act(mark.position, false), "what was seen to be done is done");
-    assert!(table.play.lets_act(mark.position, true));
+    let entered = table.play.log().iter().find(|entry| entry.event == LessonEvent::Entered(1));
+    let entry = entered.unwrap().clone();
+    table.to(&entry);
+    assert!(!table.play.allows_input_at(entry.position, false), "what was seen to be done is done");
+    assert!(table.play.allows_input_at(entry.position, true));
     let branch = table.history.apply_input(publish("otherwise"));
     assert_ne!(branch, first);
-    table.play.forget_after(mark.position);
+    table.play.forget_after(entry.position);
     assert_eq!(table.run(), WaitReason::Goal(0));
     while table.messages() < 3 && table.history.forward() {}
     assert_eq!(table.run(), WaitReason::End);

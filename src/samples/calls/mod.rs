@@ -47,7 +47,10 @@ impl Cells {
 }
 
 /// Returns a template with those of its optional parts whose value is there.
-pub(super) fn chosen<'a>(template: &'a str, mut is_there: impl FnMut(&'a str) -> bool) -> String {
+pub(super) fn with_optional_parts<'a>(
+    template: &'a str,
+    mut is_there: impl FnMut(&'a str) -> bool,
+) -> String {
     let mut out = String::new();
     for (n, part) in template.split('~').enumerate() {
         match part.split_once(':').filter(|_| n % 2 == 1) {

@@ -8,7 +8,7 @@ use serde_json::json;
 use crate::client::Unanswered;
 use crate::client::kv::Operation;
 use crate::console::form::filled;
-use crate::console::{domain, literal, origin};
+use crate::console::{domain, example_subject, origin};
 use crate::world::bucket::{BucketKind, Object, ObjectStore, Revision, SubjectKind};
 use crate::world::{StreamView, World};
 
@@ -152,7 +152,7 @@ impl<'a> Selection<'a> {
                 let config = view.config()?;
                 config.subjects.first()
             });
-            config.map(|pattern| literal(pattern))
+            config.map(|pattern| example_subject(pattern))
         };
         match self.entity {
             Entity::Message { cluster, stream, seq } => {

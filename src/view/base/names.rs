@@ -88,7 +88,12 @@ impl<'a> Names<'a> {
     /// Returns the application for which a consumer delivers to a subject, and whether it keeps reading. An
     /// application that has stopped reading does not count, even if its server does not know it yet.
     pub fn reader(&self, subject: &str) -> Option<(ProcId, bool)> {
-        let taker = |app| self.world.client(app)?.taker(subject).map(|op| (app, op.is_lasting()));
+        let taker = |app| {
+            self.world
+                .client(app)?
+                .op_receiving_on(subject)
+                .map(|op| (app, op.runs_until_cancelled()))
+        };
         let taker = self.apps().find_map(taker);
         // Of other clients, only the subscriptions are known.
         let other = |app: &ProcId| {

@@ -76,8 +76,10 @@ pub(super) fn caption(names: Names<'_>, event: &Event, note: &client::Note) -> C
             .class(Class::Deliver)
             .process(names, me)
             .text(" has all existing messages. Whatever follows is new"),
-        Note::KvAppEvent { turn, text } => super::kv::turn(out.process(names, me), *turn, text),
-        Note::Behaves { behaviour, turned } => behaves(out.process(names, me), behaviour, turned),
+        Note::KvAppEvent { event, text } => super::kv::turn(out.process(names, me), *event, text),
+        Note::BehaviourChanged { behaviour, changes } => {
+            behaves(out.process(names, me), behaviour, changes)
+        }
         Note::WorkStarted { task, takes } => {
             let takes = brief(*takes);
             task_name(

@@ -176,13 +176,13 @@ fn of_client(note: &client::Note) -> &'static KindInfo {
         },
         Note::OrderLost { .. } => row!("out of order", 91, step(Refused)),
         Note::CaughtUp { .. } => row!("caught up", 67, None),
-        Note::KvAppEvent { turn, .. } => match turn {
+        Note::KvAppEvent { event, .. } => match event {
             KvAppEvent::Leads => row!("leader", 93, step(Done), milestone),
             KvAppEvent::StepsDown => row!("steps down", 93, step(Refused), milestone),
             KvAppEvent::Reloads => row!("reloads", 93, step(Done), milestone),
             KvAppEvent::Loses => row!("rejected", 93, step(Refused), milestone),
         },
-        Note::Behaves { .. } => row!("acts", 70, None),
+        Note::BehaviourChanged { .. } => row!("acts", 70, None),
         Note::WorkStarted { .. } => row!("working", 89, part(Done)),
         // More than the end of the fetch that brought the message.
         Note::WorkEnded { answer: Answer::Ack | Answer::InProgress, .. } => {

@@ -128,7 +128,7 @@ fn of_client(names: Names<'_>, event: &Event, note: &client::Note) -> Rank {
                 _ => Rank::None,
             }
         }
-        Note::KvAppEvent { turn: KvAppEvent::Loses, .. } => Rank::Routine,
+        Note::KvAppEvent { event: KvAppEvent::Loses, .. } => Rank::Routine,
         _ => Rank::News,
     }
 }
@@ -185,7 +185,10 @@ fn lacks_leader(world: &World, besides: Option<(usize, &str)>) -> bool {
 /// mirror that is about to connect.
 fn awaits_something(world: &World) -> bool {
     let asked = |record: &OpRecord| {
-        record.outcome.is_none() && !record.own && record.part_of.is_none() && !record.is_lasting()
+        record.outcome.is_none()
+            && !record.own
+            && record.part_of.is_none()
+            && !record.runs_until_cancelled()
     };
     let mut clients = world.clients();
     clients.any(|(.., client)| client.ops().rev().take(RECENT).any(|(_, record)| asked(record)))

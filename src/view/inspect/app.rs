@@ -254,7 +254,7 @@ fn messages(names: Names<'_>, client: &Client) -> Section {
     let now = names.world().now();
     let mut received: Vec<(OpId, crate::kernel::Time, &Message)> = client
         .ops()
-        .filter(|(_, op)| op.is_lasting())
+        .filter(|(_, op)| op.runs_until_cancelled())
         .flat_map(|(id, op)| op.received.iter().map(move |(at, message)| (id, *at, message)))
         .collect();
     received.sort_by_key(|(id, at, _)| (std::cmp::Reverse(*at), *id));
@@ -298,7 +298,9 @@ pub(super) fn call_text(call: &Call) -> String {
 fn state_text(op: &OpRecord) -> String {
     match &op.outcome {
         Some(outcome) => outcome_text(outcome),
-        None if op.is_lasting() => format!("{} so far", count(op.received_total, "message")),
+        None if op.runs_until_cancelled() => {
+            format!("{} so far", count(op.received_total, "message"))
+        }
         None => "in progress".to_owned(),
     }
 }

@@ -18,7 +18,7 @@ use actions::describe;
 /// Returns the panel of a lesson in this world.
 pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
     let lesson = play.lesson();
-    let (here, furthest) = (play.step(), play.furthest());
+    let (here, furthest) = (play.step(), play.furthest_step());
     let next = next_step(play);
     let dots = lesson.steps.iter().enumerate().map(|(n, step)| StepDot {
         title: step.title.clone(),
@@ -41,13 +41,13 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
         is_free,
         has_changed_world: false,
         has_tried: false,
-        panels: needed(&lesson.panels(here), lesson.shows(here)),
+        panels: needed(&lesson.panels(here), lesson.requested_panels(here)),
         line: lesson.steps.get(here).and_then(|step| step.show.line.clone()),
         trouble: Vec::new(),
     };
     let Some(step) = lesson.steps.get(here) else { return view };
     let cx = PanelContext { play, world };
-    let here = play.here();
+    let here = play.last_passed_item();
     for (n, state) in play.items() {
         let Some(item) = step.items.get(n) else { continue };
         let before = view.items.len();
@@ -79,14 +79,14 @@ fn needed(panels: &[Panel], shown: &[Panel]) -> Panels {
 
 fn next_step(play: &Playthrough) -> NextStep {
     // In a step that is finished, the reader goes on to the next one.
-    if play.step() < play.furthest() {
+    if play.step() < play.furthest_step() {
         return NextStep::Next;
     }
-    match play.awaits() {
+    match play.pending_wait() {
         None | Some(WaitReason::Engine) => NextStep::Engine,
         Some(WaitReason::Next) => NextStep::Next,
         Some(WaitReason::Choice(_)) => NextStep::Choose,
-        Some(WaitReason::Goal(_)) if play.is_doing() => NextStep::Engine,
+        Some(WaitReason::Goal(_)) if play.is_solving_goal() => NextStep::Engine,
         Some(WaitReason::Goal(_)) => NextStep::Do,
         Some(WaitReason::End | WaitReason::Stuck) => NextStep::End,
     }
@@ -114,7 +114,7 @@ impl PanelContext<'_> {
             },
             Part::Goal(goal) => LessonItem::Goal(self.goal(n, goal, state)),
             Part::Code(snippets) => {
-                let before = self.play.began();
+                let before = self.play.world_at_step_start();
                 let code = snippets.iter().filter_map(|one| samples::code(one, self.world, before));
                 view.code.extend(code);
                 return;
@@ -156,7 +156,7 @@ impl PanelContext<'_> {
             hint: goal.hint.as_ref().map(|hint| self.words(hint)),
             reached: *state == ItemState::Over,
             is_being_done: *state == ItemState::Current
-                && (self.play.is_doing() || self.play.is_done_unseen(n)),
+                && (self.play.is_solving_goal() || self.play.is_done_unrevealed(n)),
         }
     }
 

@@ -51,7 +51,7 @@ impl Player {
         // Only a line that does something may start a new branch.
         let mut console = self.playback.timeline().console().clone();
         let inputs = console.enter(line, self.world());
-        let (topology, awaited) = (console.take_beginning(), console.take_awaited());
+        let (topology, awaited) = (console.take_new_topology(), console.take_wait_condition());
         if inputs.is_empty() {
             self.playback.set_console(console);
         } else {

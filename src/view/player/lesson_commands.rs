@@ -81,7 +81,7 @@ impl Player {
         self.end_highlights();
         self.playback.lesson_mut().clear_remarks();
         let Some(play) = self.playback.lesson().playthrough() else { return };
-        let (step, furthest) = (play.step(), play.furthest());
+        let (step, furthest) = (play.step(), play.furthest_step());
         match command {
             LessonCommand::Next if step < furthest => self.playback.go_to_step(step + 1),
             LessonCommand::Next => {

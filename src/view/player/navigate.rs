@@ -92,7 +92,7 @@ impl Player {
         if !play.has_read_step() {
             return self.play_known_highlights();
         }
-        if play.step() >= play.furthest() {
+        if play.step() >= play.furthest_step() {
             return false;
         }
         self.dispatch_lesson(LessonCommand::Next);

@@ -96,7 +96,7 @@ impl Player {
         // A line with an error may have the same position.
         let console = self.playback.timeline().console();
         let mut here = console.entries().iter().filter(|entry| entry.position == position);
-        here.find_map(|entry| console.got(entry, self.world()))
+        here.find_map(|entry| console.download_of(entry, self.world()))
     }
 
     /// Returns the name of the client whose connection the console uses by default.

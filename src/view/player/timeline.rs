@@ -283,7 +283,7 @@ impl Timeline {
     /// Gives the consoles of all branches a file that their lines can name.
     pub(super) fn add_file(&mut self, file: &Arc<File>) {
         for branch in &mut self.branches {
-            branch.console.offer(Arc::clone(file));
+            branch.console.add_file(Arc::clone(file));
         }
     }
 

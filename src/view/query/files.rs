@@ -94,8 +94,8 @@ pub(crate) fn transfer(world: &World, process: ProcId, op: OpId) -> Option<Trans
     let Call::Object(call) = &*client.op(op)?.call else { return None };
     let mut parts = client.ops().filter(|(_, part)| part.part_of == Some(op));
     let (verb, far) = match call.act {
-        OpKind::Put => ("Uploading", parts.find_map(|(_, part)| part.uploaded())),
-        OpKind::Get => ("Downloading", parts.find_map(|(_, part)| part.read_so_far())),
+        OpKind::Put => ("Uploading", parts.find_map(|(_, part)| part.upload_progress())),
+        OpKind::Get => ("Downloading", parts.find_map(|(_, part)| part.read_progress())),
         _ => return None,
     };
     let (done, all) = far.unwrap_or((0, 1));

@@ -280,7 +280,7 @@ fn last_call(client: &Client) -> Option<String> {
 /// Returns the keys that an app watches in a bucket: "watches db.>".
 fn watched(client: &Client) -> Option<String> {
     client.ops().find_map(|(_, op)| match &*op.call {
-        Call::Kv(watch) if op.outcome.is_none() && watch.is_lasting() => {
+        Call::Kv(watch) if op.outcome.is_none() && watch.runs_until_cancelled() => {
             Some(match watch.keys.as_slice() {
                 [] => format!("watches {}", watch.bucket),
                 keys => format!("watches {}", keys.join(", ")),
@@ -298,7 +298,7 @@ fn received(client: &Client) -> Option<u64> {
     let counts = client.ops().filter_map(|(_, op)| {
         let listens = match &*op.call {
             Call::Subscribe { .. } => true,
-            Call::Kv(watch) => watch.is_lasting(),
+            Call::Kv(watch) => watch.runs_until_cancelled(),
             _ => false,
         };
         listens.then_some(op.received_total)

@@ -78,7 +78,7 @@ pub(super) fn pass(world: &mut World, span: Span) {
 /// Returns the ack subject of the last message received on an inbox.
 fn last_ack(world: &World) -> Option<String> {
     let wire: &Wire = world.wire(world.process("c")?)?;
-    let acks = wire.said_since(0).iter().rev().filter_map(|op| match op {
+    let acks = wire.received_since(0).iter().rev().filter_map(|op| match op {
         crate::nats::protocol::ServerOp::Msg { message, .. } => message.reply.as_deref(),
         _ => None,
     });

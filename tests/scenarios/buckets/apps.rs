@@ -53,7 +53,7 @@ fn turns(cluster: &Cluster, app: &str) -> Vec<(Time, KvAppEvent, String)> {
     let process = cluster.world.process(app).unwrap();
     let events = cluster.world.sim().trace().iter().filter(|event| event.place == process);
     let turns = events.filter_map(|event| match &event.kind {
-        EventKind::Note(Note::Client(ClientNote::KvAppEvent { turn, text })) => {
+        EventKind::Note(Note::Client(ClientNote::KvAppEvent { event: turn, text })) => {
             Some((event.at, *turn, text.to_string()))
         }
         _ => None,

@@ -83,11 +83,11 @@ impl Connection<'_> {
 
     /// Sends this and returns what the server sends within a second, as on the wire but without INFO.
     pub(crate) fn exchange(&mut self, text: &str) -> String {
-        let before = self.state().said();
+        let before = self.state().received_count();
         self.say(text);
         self.cluster.pass(Span::secs(1));
         let mut answer = Vec::new();
-        let said = self.state().said_since(before).iter();
+        let said = self.state().received_since(before).iter();
         said.filter(|op| !matches!(op, ServerOp::Info(_)))
             .for_each(|op| write_server_op(op, &mut answer));
         String::from_utf8(answer).unwrap()
@@ -164,8 +164,8 @@ impl Connection<'_> {
     /// Returns the messages that came since the last call.
     pub(crate) fn received(&mut self) -> Vec<Received> {
         let from = self.cluster.wires[self.wire].1;
-        self.cluster.wires[self.wire].1 = self.state().said();
-        let said = self.state().said_since(from).iter();
+        self.cluster.wires[self.wire].1 = self.state().received_count();
+        let said = self.state().received_since(from).iter();
         let received = said.filter_map(|op| match op {
             ServerOp::Msg { sid, message } => {
                 let status = message.status().map(|(code, _)| code);

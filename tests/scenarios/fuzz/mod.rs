@@ -97,7 +97,7 @@ fn console() {
             for input in session.interrupt(&world) {
                 world.try_apply_input(&input).unwrap();
             }
-            if let Some(topology) = session.take_beginning() {
+            if let Some(topology) = session.take_new_topology() {
                 world = World::new(topology).unwrap();
             }
         }
@@ -113,15 +113,15 @@ fn lesson() {
     let run = |input: &[u8]| {
         let text = String::from_utf8_lossy(input);
         let Ok(lesson) = Lesson::parse("fuzz.md", &text) else { return false };
-        let _ = advice::written(&lesson);
+        let _ = advice::for_text(&lesson);
         let Ok(mut autoplay) = Autoplay::new(&Arc::new(lesson)) else { return false };
         let begins = autoplay.history().cursor().clone();
         while autoplay.history().cursor().position() < begins.position() + FAR
-            && autoplay.go_on(&mut |_| {})
+            && autoplay.advance(&mut |_| {})
         {}
         let world = autoplay.history().cursor();
         look(world);
-        let _ = advice::shown(autoplay.play());
+        let _ = advice::for_samples(autoplay.play());
         assert!(
             !autoplay.play().log().is_empty()
                 && autoplay.play().log()[0].event == LessonEvent::Entered(0)

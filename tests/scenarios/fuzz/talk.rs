@@ -82,7 +82,7 @@ impl Talk {
     /// Returns the last text that `find` finds in the server's output.
     fn last(&self, find: impl Fn(&ServerOp) -> Option<String>) -> Option<String> {
         let wire = self.world.wire(self.world.process("c")?)?;
-        wire.said_since(0).iter().rev().find_map(find)
+        wire.received_since(0).iter().rev().find_map(find)
     }
 
     /// Returns the ack subject of the last message received.

@@ -230,7 +230,7 @@ fn opposite(condition: &str) -> String {
 fn fails(name: &str, what: &str, text: &str) {
     if let Ok(lesson) = Lesson::parse(name, text) {
         let played = play(&Arc::new(lesson));
-        assert!(!played.report.is_fine(), "{name}: {what}, and nobody noticed");
+        assert!(!played.report.is_ok(), "{name}: {what}, and nobody noticed");
     }
 }
 

@@ -23,7 +23,7 @@ impl PlayerHandle {
         link: Option<Link>,
         progress: Option<LessonProgress>,
     ) -> Result<(), TopologyError> {
-        let scene = SceneRef::Own(Box::new(lesson.beginning()?));
+        let scene = SceneRef::Own(Box::new(lesson.initial_topology()?));
         let lesson = Arc::new(lesson);
         // A link to a finished lesson leads to its beginning.
         let continues = is_revisit() || matches!(progress, Some(LessonProgress::Reached { .. }));

@@ -197,7 +197,7 @@ impl Behaviour {
 
     /// Returns the settings with another value in `other`, by their labels, with those values; empty if
     /// `other` is of another kind.
-    pub fn turned_to(&self, other: &Self) -> Vec<(&'static str, String)> {
+    pub fn changed_settings(&self, other: &Self) -> Vec<(&'static str, String)> {
         if self.kind() != other.kind() {
             return Vec::new();
         }

@@ -42,7 +42,7 @@ impl Table {
     #[track_caller]
     fn is(&self, text: &str, holds: bool) {
         let condition = Condition::parse(text, 1).unwrap_or_else(|why| panic!("{text}: {why}"));
-        let seen = condition.seen(&self.world, &self.context);
+        let seen = condition.describe_values(&self.world, &self.context);
         assert_eq!(condition.holds(&self.world, &self.context), holds, "{text}: {seen}");
     }
 }

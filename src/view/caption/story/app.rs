@@ -45,7 +45,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             };
             template(52, "connected|{} is connected to {} now", &[me, Word::Who(*server)])
         }
-        Note::KvAppEvent { turn, text } => turns(cx, *turn, text),
+        Note::KvAppEvent { event, text } => turns(cx, *event, text),
         Note::WorkStarted { task, .. } => {
             let words = [me, Word::Task(task), Word::Number(task.deliveries)];
             match task.deliveries {
@@ -75,7 +75,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             let text = "{} crashes|{} crashes while it works on {}";
             warning(93, text, &[me, Word::Task(tasks.first()?)])
         }
-        Note::Behaves { .. } => template(56, "{} changes", &[]),
+        Note::BehaviourChanged { .. } => template(56, "{} changes", &[]),
         _ => None,
     }
 }

@@ -106,7 +106,7 @@ fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>>
         let streams = cx.names().world().streams();
         let stored = streams.iter().filter_map(|view| Some(newest(view.best()?.stream))).flatten();
         let chunks = stored.filter(|message| *message.subject == *upload.subject).count() as u64;
-        let (_, all) = op.uploaded()?;
+        let (_, all) = op.upload_progress()?;
         let all = all - u64::from(upload.then.is_some());
         let text = match all {
             1 => "{} crashes|{} crashes. The store has {} of {} chunk",

@@ -177,7 +177,7 @@ fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Tem
             else {
                 return None;
             };
-            let all = app_call.op.uploaded()?.1 - u64::from(upload.then.is_some());
+            let all = app_call.op.upload_progress()?.1 - u64::from(upload.then.is_some());
             let words = [Word::Code(&whole.name), Word::Number(here), Word::Number(all)];
             let weight = if here == all { 66 } else { 22 };
             template(weight, "chunks|{}: chunk {} of {} is stored", &words)

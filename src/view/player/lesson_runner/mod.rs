@@ -110,7 +110,7 @@ impl LessonRunner {
 
     /// Returns the position at which the current step began.
     pub(super) fn step_start(&self) -> u64 {
-        self.playthrough().and_then(Playthrough::began).map_or(0, World::position)
+        self.playthrough().and_then(Playthrough::world_at_step_start).map_or(0, World::position)
     }
 
     /// Returns a counter of lesson changes that don't show in the position.
@@ -140,7 +140,11 @@ impl LessonRunner {
     /// Returns the current place in the lesson, for a link.
     pub(super) fn place(&self, timeline: &Timeline) -> Option<LessonPosition> {
         let (play, left) = (self.playthrough()?, self.left_at(timeline));
-        Some(LessonPosition { file: play.lesson().file.to_string(), marks: play.seen(), left })
+        Some(LessonPosition {
+            file: play.lesson().file.to_string(),
+            marks: play.entries_read(),
+            left,
+        })
     }
 
     /// Returns what the lesson waits for, if the cursor is at the end of the lesson's branch.
@@ -152,7 +156,9 @@ impl LessonRunner {
     pub(super) fn waits_for_engine(&self, timeline: &Timeline) -> bool {
         match self.wait_reason(timeline) {
             Some(WaitReason::Engine) => true,
-            Some(WaitReason::Goal(_)) => self.playthrough().is_some_and(Playthrough::is_doing),
+            Some(WaitReason::Goal(_)) => {
+                self.playthrough().is_some_and(Playthrough::is_solving_goal)
+            }
             _ => false,
         }
     }
@@ -182,7 +188,8 @@ impl LessonRunner {
     /// Returns whether the lesson's current step is about an event of a hop.
     pub(super) fn is_about(&self, timeline: &Timeline, hop: Hop) -> bool {
         let Some(play) = self.playthrough() else { return false };
-        let about = play.lesson().steps.get(play.step()).map(Step::about).unwrap_or_default();
+        let about =
+            play.lesson().steps.get(play.step()).map(Step::focus_queries).unwrap_or_default();
         let world = timeline.world();
         let mut events =
             world.sim().trace().since(hop.first).take_while(|event| event.id < hop.end);
@@ -244,7 +251,7 @@ impl LessonRunner {
     /// Makes the next polls do the open task for the learner.
     pub(super) fn do_task(&mut self) {
         if let Some(active) = &mut self.active {
-            active.play.do_it();
+            active.play.solve_goal();
         }
     }
 
@@ -268,7 +275,7 @@ impl LessonRunner {
             _ => return,
         };
         if let Some(active) = self.on_branch(timeline) {
-            active.play.look(viewed);
+            active.play.record_view(viewed);
         }
     }
 
@@ -283,7 +290,7 @@ impl LessonRunner {
     /// branch, because no task is open. `unseen`: what follows this moment was not shown yet.
     pub(super) fn accept_input(&mut self, timeline: &Timeline, unseen: bool) -> bool {
         let Some(active) = self.on_branch(timeline) else { return true };
-        let accepted = active.play.lets_act(timeline.world().position(), unseen);
+        let accepted = active.play.allows_input_at(timeline.world().position(), unseen);
         if accepted {
             active.learner_acted = true;
             active.tried = Some(active.play.log().len());
@@ -296,7 +303,7 @@ impl LessonRunner {
     pub(super) fn replay_task_input(&mut self, input: &Input, world: &World) -> Vec<Input> {
         let Some(active) = &mut self.active else { return Vec::new() };
         let mut helped = active.play.clone();
-        if helped.do_it()
+        if helped.solve_goal()
             && let PollResult::Apply(inputs) = helped.poll(world)
             && inputs.first() == Some(input)
         {
@@ -319,7 +326,7 @@ impl LessonRunner {
     pub(super) fn poll(&mut self, timeline: &mut Timeline) -> Option<Vec<Input>> {
         let active = self.on_branch(timeline)?;
         let before = active.play.waiting();
-        active.play.follow(timeline.world().position());
+        active.play.follow_history(timeline.world().position());
         if !timeline.at_head() || !active.play.is_at_end() {
             return None;
         }
@@ -359,7 +366,7 @@ impl LessonRunner {
     pub(super) fn go_to_head(&mut self, timeline: &mut Timeline) -> bool {
         let Some(active) = &mut self.active else { return false };
         let is_there = active.play.is_at_end() && timeline.at_head();
-        active.play.read_to(active.play.log().len(), active.head.position);
+        active.play.set_read_position(active.play.log().len(), active.head.position);
         if !is_there {
             timeline.go_to(active.head);
         }
@@ -370,7 +377,7 @@ impl LessonRunner {
     pub(super) fn go_to_step(&mut self, timeline: &mut Timeline, step: usize) -> bool {
         let Some(active) = &mut self.active else { return false };
         let Some(entry) = active.play.go_to(step) else { return false };
-        active.play.read_to(active.play.seen(), entry.position);
+        active.play.set_read_position(active.play.entries_read(), entry.position);
         timeline.go_to(cursor_of(&entry));
         true
     }
@@ -381,7 +388,7 @@ impl LessonRunner {
         let Some(active) = self.active.as_mut().filter(|active| !active.play.is_at_end()) else {
             return false;
         };
-        active.play.read_to(active.play.seen(), left.position);
+        active.play.set_read_position(active.play.entries_read(), left.position);
         timeline.go_to(left);
         true
     }

@@ -27,7 +27,7 @@ impl ReferenceRun {
     /// Advances by one step. Returns false at the end.
     fn advance(&mut self, filter: &Filter) -> bool {
         let index = &mut self.index;
-        self.autoplay.go_on(&mut |world| {
+        self.autoplay.advance(&mut |world| {
             index.record(world, filter, false);
         })
     }
@@ -102,7 +102,7 @@ impl LessonRunner {
             }
             let trial = self.trial.as_mut().filter(|trial| trial.fails_in.is_none());
             let (Some(reference), Some(trial)) = (&self.reference, trial) else { return false };
-            if !trial.autoplay.go_on(&mut |_| {}) {
+            if !trial.autoplay.advance(&mut |_| {}) {
                 let (own, other) = (reference.autoplay.play(), trial.autoplay.play());
                 let unfinished = other.waiting() != Some(WaitReason::End);
                 let fails_in = first_difference(own, other, trial.from);
@@ -186,8 +186,8 @@ impl LessonRunner {
         };
         let mut play = run.autoplay.play().clone();
         timeline.adopt(run.autoplay.history(), &run.index, cursor_of(&play.log()[log_len - 1]));
-        play.cut(log_len);
-        play.read_as(&active.play);
+        play.truncate_log(log_len);
+        play.copy_progress_from(&active.play);
         active.play = play;
         active.branch = timeline.branch();
         active.head = timeline.cursor();

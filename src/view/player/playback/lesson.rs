@@ -13,7 +13,7 @@ use super::{Mode, Playback};
 impl Playback {
     /// Creates a playback at the beginning of a lesson, which has not been polled yet.
     pub(crate) fn for_lesson(lesson: Arc<Lesson>) -> Result<Self, TopologyError> {
-        let world = World::new(lesson.beginning()?)?;
+        let world = World::new(lesson.initial_topology()?)?;
         let play = Playthrough::new(lesson, &world);
         let playback = Self::new(world);
         Ok(Self { lesson: LessonRunner::new(play, &playback.timeline), ..playback })
@@ -86,7 +86,7 @@ impl Playback {
 
     /// Goes to the end of a step that was entered before.
     pub(crate) fn go_to_step(&mut self, step: usize) {
-        if self.lesson.playthrough().is_some_and(|play| step >= play.furthest()) {
+        if self.lesson.playthrough().is_some_and(|play| step >= play.furthest_step()) {
             self.go_to_lesson_head();
         } else if self.lesson.go_to_step(&mut self.timeline, step) {
             self.after_seek();

@@ -61,7 +61,7 @@ impl Playback {
         };
         self.leave_waiting_lesson();
         let context = Context::now(self.timeline.world());
-        if let Some(at) = condition.turns_at(&context) {
+        if let Some(at) = condition.changes_at(&context) {
             return self.seek_time(at);
         }
         self.awaited = Some(AwaitedCondition {
@@ -90,7 +90,7 @@ impl Playback {
     /// was true at the end instead.
     pub(crate) fn take_unmet_condition(&mut self) -> Option<(String, String)> {
         let awaited = self.awaited.take_if(|_| !matches!(self.mode, Mode::Run(_)))?;
-        let seen = awaited.condition.seen(self.timeline.world(), &awaited.context);
+        let seen = awaited.condition.describe_values(self.timeline.world(), &awaited.context);
         self.timeline.go_to(awaited.from);
         self.reset_clock();
         if awaited.was_at_head {
