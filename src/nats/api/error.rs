@@ -56,8 +56,8 @@ macro_rules! filled {
             $(
                 #[doc = concat!("Error ", stringify!($number), ".")]
                 pub fn $name($($word: impl Display),+) -> Self {
-                    let words: &[(&str, &dyn Display)] = &[$((stringify!($word), &$word)),+];
-                    Self { code: $code, err_code: $number, description: fill($text, words) }
+                    let description = format!($text, $($word = $word),+).into();
+                    Self { code: $code, err_code: $number, description }
                 }
             )*
         }
@@ -278,22 +278,6 @@ filled! {
     batch_too_large(size) = 10199, 400, "atomic publish batch is too large: {size}";
     invalid_reset(err) = 10204, 400, "invalid reset: {err}";
     stream_identity(msg) = 10225, 400, "consumer's stream identity does not match: {msg}";
-}
-
-/// Replaces the words in braces.
-fn fill(template: &str, words: &[(&str, &dyn Display)]) -> Cow<'static, str> {
-    let mut text = template.to_owned();
-    // Only the template's own braces count, not those in words filled in before.
-    let mut from = 0;
-    for (word, value) in words {
-        let hole = format!("{{{word}}}");
-        if let Some(at) = text[from..].find(&hole) {
-            let value = value.to_string();
-            text.replace_range(from + at..from + at + hole.len(), &value);
-            from += at + value.len();
-        }
-    }
-    Cow::Owned(text)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use crate::kernel::{ProcId, Time};
 use crate::nats::api::{ClusterInfo, PeerInfo, ServerTime, StreamAlternate, StreamConfig};
@@ -108,35 +108,20 @@ impl Cluster {
     /// Returns the target of a move: `desired` in the `cluster` of the information.
     fn move_info(&self, now: Time, asset: &Asset, raft: &GroupRaft) -> Option<Map<String, Value>> {
         let (_, desired) = self.moving(asset)?;
-        let object = |fields: &[(&str, Value)]| {
-            // Not collected: that would sort the fields, with 8 kB of code for nothing else.
-            let mut object = Map::new();
-            for (name, value) in fields {
-                object.insert((*name).to_owned(), value.clone());
-            }
-            object
-        };
-        let text = |text: &str| Value::String(text.to_owned());
-        let mut info = object(&[
-            ("created", text(&ServerTime::from(desired.created).text())),
-            ("name", text(&self.config.cluster)),
-        ]);
-        let peers = desired.peers.iter().map(|peer| {
-            let name = self.config.member_name(*peer);
-            Value::Object(object(&[("name", text(name)), ("peer", text(&hash8(name)))]))
-        });
-        let peers: Vec<Value> = peers.collect();
-        if !peers.is_empty() {
-            info.insert("replicas".to_owned(), Value::Array(peers));
-        }
-        if let Some(origin) = desired.origin {
-            let origin = object(&[("replicas", Value::from(origin))]);
-            info.insert("origin".to_owned(), Value::Object(origin));
-        }
         let (next, _) = self.next_step(now, asset, raft)?;
         let (description, kind) = self.describe(next);
-        let status = object(&[("description", text(&description)), ("type", text(kind))]);
-        info.insert("status".to_owned(), Value::Object(status));
+        let mut info = Map::new();
+        info.insert("created".to_owned(), json!(ServerTime::from(desired.created).text()));
+        info.insert("name".to_owned(), json!(self.config.cluster));
+        info.insert("status".to_owned(), json!({ "description": description, "type": kind }));
+        if !desired.peers.is_empty() {
+            let names = desired.peers.iter().map(|peer| self.config.member_name(*peer));
+            let peers = names.map(|name| json!({ "name": name, "peer": hash8(name) }));
+            info.insert("replicas".to_owned(), peers.collect());
+        }
+        if let Some(origin) = desired.origin {
+            info.insert("origin".to_owned(), json!({ "replicas": origin }));
+        }
         Some(info)
     }
 
