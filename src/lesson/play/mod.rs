@@ -1,12 +1,12 @@
 //! A lesson being played.
 //!
-//! It keeps a log of entries, which record what happened in the lesson, each with its position in history. The
-//! text to show at any moment follows from the log and the position, so it goes back when history does.
+//! It keeps a log of entries, which record what happened in the lesson, each with its position in history.
+//! The text to show at any moment follows from the log and the position, so it goes back when history does.
 //! Inputs are given only once: the lesson continues only at the end of its branch ([`Playthrough::poll`]).
 //!
 //! The log belongs to one branch of history. If the learner goes back and reaches a goal in another way, the
-//! new branch becomes the lesson's ([`Playthrough::forget_after`]); if they try something outside the lesson, the
-//! caller keeps that on a separate branch.
+//! new branch becomes the lesson's ([`Playthrough::forget_after`]); if they try something outside the lesson,
+//! the caller keeps that on a separate branch.
 
 mod actions;
 mod reader;

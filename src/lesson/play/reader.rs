@@ -83,7 +83,8 @@ impl Playthrough {
         self.looked.map(|(_, waiting)| waiting).filter(|_| has_seen_all)
     }
 
-    /// Returns the entries of the reader's step that they have seen, even if they have stepped back in history.
+    /// Returns the entries of the reader's step that they have seen, even if they have stepped back in
+    /// history.
     fn own(&self) -> &[LogEntry] {
         let entered = |entry: &LogEntry| matches!(entry.event, LessonEvent::Entered(_));
         let from = self.behind().iter().rposition(entered).unwrap_or(0);
