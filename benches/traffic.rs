@@ -74,7 +74,8 @@ impl Bench {
             bench.apply_input(&Input::AddClient(ClientSpec::wire(&name, "bench", None)));
             let process = bench.world.process(&name).expect("the connection");
             bench.conns.push(Conn { name, process, read: 0 });
-            bench.say(n, "CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true}\r\n");
+            bench
+                .send(n, "CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true}\r\n");
         }
         bench.receive();
         bench
@@ -84,7 +85,7 @@ impl Bench {
         self.world.try_apply_input(input).expect("an input that makes sense");
     }
 
-    fn say(&mut self, conn: usize, text: &str) {
+    fn send(&mut self, conn: usize, text: &str) {
         let client = self.conns[conn].name.clone();
         self.apply_input(&Input::Bytes { client, bytes: text.into() });
     }
@@ -114,7 +115,7 @@ impl Bench {
     /// Sends a request to the JetStream API.
     fn api(&mut self, subject: &str, body: &str) {
         let len = body.len();
-        self.say(
+        self.send(
             0,
             &format!("SUB api 9\r\nPUB $JS.API.{subject} api {len}\r\n{body}\r\nUNSUB 9 1\r\n"),
         );
@@ -124,7 +125,7 @@ impl Bench {
     fn stream(&mut self, retention: &str) {
         let body = format!(r#"{{"name":"BENCH","subjects":["bench"],"retention":"{retention}"}}"#);
         self.api("STREAM.CREATE.BENCH", &body);
-        self.say(0, "SUB in 1\r\n");
+        self.send(0, "SUB in 1\r\n");
     }
 
     fn fill(&mut self, messages: usize) {
@@ -132,7 +133,7 @@ impl Bench {
         let one = format!("PUB bench in {PAYLOAD}\r\n{payload}\r\n");
         let window = one.repeat(WINDOW);
         for _ in 0..messages / WINDOW {
-            self.say(0, &window);
+            self.send(0, &window);
             assert_eq!(self.receive().len(), WINDOW, "acknowledgements");
         }
     }
@@ -164,13 +165,13 @@ fn consume(retention: &str, workers: usize) -> Duration {
     let begun = Instant::now();
     for worker in 0..workers {
         let inbox = format!("pull.{worker}");
-        bench.say(worker, &format!("SUB {inbox} 2\r\n"));
+        bench.send(worker, &format!("SUB {inbox} 2\r\n"));
     }
     let mut got = 0;
     while got < MESSAGES {
         for worker in 0..workers {
             let len = pull.len();
-            bench.say(worker, &format!("PUB {subject} pull.{worker} {len}\r\n{pull}\r\n"));
+            bench.send(worker, &format!("PUB {subject} pull.{worker} {len}\r\n{pull}\r\n"));
         }
         let heard = bench.receive();
         assert!(!heard.is_empty(), "nothing comes");
@@ -181,7 +182,7 @@ fn consume(retention: &str, workers: usize) -> Duration {
         }
         got += heard.len();
         for (worker, acks) in acks.iter().enumerate() {
-            bench.say(worker, acks);
+            bench.send(worker, acks);
         }
     }
     bench.receive();
@@ -194,7 +195,7 @@ fn fan_out() -> Duration {
     bench.stream("limits");
     bench.fill(FAN_OUT);
     for conn in 1..=SUBSCRIBERS {
-        bench.say(conn, "SUB to.everybody 2\r\n");
+        bench.send(conn, "SUB to.everybody 2\r\n");
     }
     bench.receive();
     let begun = Instant::now();
@@ -202,7 +203,7 @@ fn fan_out() -> Duration {
         r#"{"durable_name":"worker","deliver_subject":"to.everybody","ack_policy":"none"}"#;
     let body = format!(r#"{{"stream_name":"BENCH","config":{config}}}"#);
     let len = body.len();
-    bench.say(0, &format!("PUB $JS.API.CONSUMER.CREATE.BENCH.worker in {len}\r\n{body}\r\n"));
+    bench.send(0, &format!("PUB $JS.API.CONSUMER.CREATE.BENCH.worker in {len}\r\n{body}\r\n"));
     let mut heard = 0;
     while heard < FAN_OUT * SUBSCRIBERS + 1 {
         let more = bench.receive().len();
@@ -218,20 +219,20 @@ impl Bench {
         let config = r#""allow_rollup_hdrs":true,"allow_direct":true,"max_msgs_per_subject":-1"#;
         let body = format!(r#"{{"name":"{name}","subjects":[{subjects}],{config}}}"#);
         self.api(&format!("STREAM.CREATE.{name}"), &body);
-        self.say(0, "SUB in 1\r\n");
+        self.send(0, "SUB in 1\r\n");
     }
 
     /// Creates an ordered consumer for a connection, which subscribes to it.
     fn read(&mut self, conn: usize, stream: &str, filter: &str) {
         let inbox = format!("ordered.{conn}");
-        self.say(conn, &format!("SUB {inbox} 2\r\n"));
+        self.send(conn, &format!("SUB {inbox} 2\r\n"));
         let config = format!(
             r#""deliver_subject":"{inbox}","filter_subject":"{filter}","ack_policy":"none","mem_storage":true"#
         );
         let body = format!(r#"{{"stream_name":"{stream}","config":{{{config}}}}}"#);
         let len = body.len();
         let create = format!("$JS.API.CONSUMER.CREATE.{stream}");
-        self.say(conn, &format!("PUB {create} nobody {len}\r\n{body}\r\n"));
+        self.send(conn, &format!("PUB {create} nobody {len}\r\n{body}\r\n"));
     }
 }
 
@@ -243,9 +244,9 @@ fn key_value() -> Duration {
     let begun = Instant::now();
     for n in 0..KEYS {
         let key = format!("$KV.bench.key.{n}");
-        bench.say(0, &format!("PUB {key} in {PAYLOAD}\r\n{value}\r\n"));
+        bench.send(0, &format!("PUB {key} in {PAYLOAD}\r\n{value}\r\n"));
         assert_eq!(bench.receive().len(), 1, "an acknowledgement");
-        bench.say(0, &format!("PUB $JS.API.DIRECT.GET.KV_bench.{key} in 0\r\n\r\n"));
+        bench.send(0, &format!("PUB $JS.API.DIRECT.GET.KV_bench.{key} in 0\r\n\r\n"));
         assert_eq!(bench.receive().len(), 1, "a value");
     }
     begun.elapsed()
@@ -260,7 +261,7 @@ fn watch() -> Duration {
     let value = "x".repeat(PAYLOAD);
     let begun = Instant::now();
     for n in 0..CHANGES {
-        bench.say(0, &format!("PUB $KV.bench.key.{n} in {PAYLOAD}\r\n{value}\r\n"));
+        bench.send(0, &format!("PUB $KV.bench.key.{n} in {PAYLOAD}\r\n{value}\r\n"));
         assert_eq!(bench.receive().len(), WATCHES + 1, "an acknowledgement, and a value to each");
     }
     begun.elapsed()
@@ -273,7 +274,7 @@ fn objects(get: bool) -> Duration {
     let chunk = format!("PUB $O.bench.C.1 in {CHUNK}\r\n{}\r\n", "x".repeat(CHUNK));
     let begun = Instant::now();
     for _ in 0..CHUNKS {
-        bench.say(0, &chunk);
+        bench.send(0, &chunk);
         assert_eq!(bench.receive().len(), 1, "an acknowledgement");
     }
     if !get {

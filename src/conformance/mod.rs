@@ -3,9 +3,9 @@
 //! `tests/conformance/FORMAT.md` describes the cases. The conformance test and the `replay` program use this.
 
 mod case;
+mod clients;
 mod matching;
 mod runner;
-mod talk;
 mod values;
 
 pub use case::Case;

@@ -9,12 +9,12 @@ use crate::world::{ClientSpec, Cluster, ClusterLink, Input, Topology, World};
 use serde_json::{Value, json};
 
 use super::case::{Case, CaseCluster, CaseLink, CaseTopology};
+use super::clients::{Clients, Conn};
 use super::matching::{Found, any_order, compare, compare_message};
-use super::talk::{Conn, Talk};
 use super::values::{Env, payload_bytes, subst, subst_text};
 
 struct Run {
-    talk: Talk,
+    clients: Clients,
     env: Env,
     /// The case's clusters; a step without a cluster uses the first one.
     clusters: Vec<CaseCluster>,
@@ -28,7 +28,7 @@ type Outcome = Result<Found, String>;
 pub fn replay(case: &Case) -> Result<(), String> {
     let world = World::new(topology(&case.topology)?).map_err(|error| error.to_string())?;
     let mut run = Run {
-        talk: Talk::with(world),
+        clients: Clients::with(world),
         env: Env::new(),
         clusters: case.topology.clusters.clone(),
         headers: Vec::new(),
@@ -42,8 +42,8 @@ pub fn replay(case: &Case) -> Result<(), String> {
         }
         run.env.extend(found.captures);
     }
-    run.talk.pump();
-    match run.talk.conns.values().find_map(|conn| conn.errors.front()) {
+    run.clients.pump();
+    match run.clients.conns.values().find_map(|conn| conn.errors.front()) {
         Some(error) => Err(format!("-ERR '{error}' was not expected")),
         None => Ok(()),
     }
@@ -89,19 +89,20 @@ impl Run {
         match text(step, "op").unwrap_or_default() {
             "connect" => self.connect(step),
             "close" => {
-                let conn = self.talk.conns.remove(self.name(step)).ok_or("no such connection")?;
-                self.talk.apply_input(CRASH.at(conn.client))?;
-                self.talk.pass(Span::millis(50));
+                let conn =
+                    self.clients.conns.remove(self.name(step)).ok_or("no such connection")?;
+                self.clients.apply_input(CRASH.at(conn.client))?;
+                self.clients.pass(Span::millis(50));
                 Ok(Found::default())
             }
             "subscribe" => self.subscribe(step),
             "unsubscribe" => {
-                let sub = &self.talk.subs[text(step, "sub").ok_or("no sub")?];
+                let sub = &self.clients.subs[text(step, "sub").ok_or("no sub")?];
                 let max = step.get("max").and_then(Value::as_u64);
                 let op = ClientOp::Unsub { sid: sub.sid.as_str().into(), max };
                 let conn = sub.conn.clone();
-                self.talk.say(&conn, &op)?;
-                self.talk.flush(&conn)?;
+                self.clients.send_op(&conn, &op)?;
+                self.clients.flush(&conn)?;
                 Ok(Found::default())
             }
             "publish" => self.publish(step),
@@ -115,19 +116,20 @@ impl Run {
             "expect_none" => self.expect_none(step),
             "expect_err" => {
                 let conn = self.name(step).to_owned();
-                self.talk.wait(millis(step, "within_ms", 5_000), |talk| {
-                    !talk.conns[&conn].errors.is_empty()
+                self.clients.wait(millis(step, "within_ms", 5_000), |clients| {
+                    !clients.conns[&conn].errors.is_empty()
                 });
-                let error = self.talk.conns.get_mut(&conn).and_then(|conn| conn.errors.pop_front());
+                let error =
+                    self.clients.conns.get_mut(&conn).and_then(|conn| conn.errors.pop_front());
                 let mut found = Found::default();
                 compare(&step["err"], &json!(error), "-ERR", &self.env, &mut found);
                 Ok(found)
             }
             "expect_closed" => {
-                let client = self.talk.conns[self.name(step)].client.clone();
+                let client = self.clients.conns[self.name(step)].client.clone();
                 let closed = self
-                    .talk
-                    .wait(millis(step, "within_ms", 5_000), |talk| talk.is_closed(&client));
+                    .clients
+                    .wait(millis(step, "within_ms", 5_000), |clients| clients.is_closed(&client));
                 if closed {
                     Ok(Found::default())
                 } else {
@@ -136,7 +138,7 @@ impl Run {
             }
             "raw" => self.raw(step),
             "sleep" => {
-                self.talk.pass(millis(step, "ms", 0));
+                self.clients.pass(millis(step, "ms", 0));
                 Ok(Found::default())
             }
             "fault" => self.fault(step),
@@ -150,8 +152,8 @@ impl Run {
 
     fn connect(&mut self, step: &Value) -> Outcome {
         let name = self.name(step).to_owned();
-        if let Some(old) = self.talk.conns.remove(&name) {
-            self.talk.apply_input(CRASH.at(old.client))?;
+        if let Some(old) = self.clients.conns.remove(&name) {
+            self.clients.apply_input(CRASH.at(old.client))?;
         }
         let first = self.clusters.first().map(|cluster| cluster.name.clone());
         let cluster = text(step, "cluster").map(str::to_owned).or(first).ok_or("no cluster")?;
@@ -160,18 +162,18 @@ impl Run {
             Value::Number(n) => format!("{cluster}-{n}"),
             _ => format!("{cluster}-0"),
         };
-        self.talk.counter += 1;
-        let client = format!("conn-{}", self.talk.counter);
+        self.clients.counter += 1;
+        let client = format!("conn-{}", self.clients.counter);
         let spec = ClientSpec::wire(&client, &cluster, Some(&server));
-        self.talk.apply_input(Input::AddClient(spec))?;
+        self.clients.apply_input(Input::AddClient(spec))?;
         let raw = step.get("raw").is_some_and(|raw| raw == true);
-        self.talk.conns.insert(name.clone(), Conn { client, raw, ..Conn::default() });
-        if !self.talk.wait(Span::secs(5), |talk| talk.conns[&name].info.is_object()) {
+        self.clients.conns.insert(name.clone(), Conn { client, raw, ..Conn::default() });
+        if !self.clients.wait(Span::secs(5), |clients| clients.conns[&name].info.is_object()) {
             return Err("no INFO".into());
         }
         let mut found = Found::default();
         if let Some(expected) = step.get("expect_info") {
-            let info = self.talk.conns[&name].info.clone();
+            let info = self.clients.conns[&name].info.clone();
             compare(&json!({"$partial": expected}), &info, "info", &self.env, &mut found);
         }
         if !raw {
@@ -186,8 +188,8 @@ impl Run {
                 serde_json::from_value::<ConnectOptions>(options)
                     .map_err(|error| error.to_string())?
             };
-            self.talk.say(&name, &ClientOp::Connect(Box::new(options)))?;
-            self.talk.flush(&name)?;
+            self.clients.send_op(&name, &ClientOp::Connect(Box::new(options)))?;
+            self.clients.flush(&name)?;
         }
         Ok(found)
     }
@@ -196,8 +198,8 @@ impl Run {
         let conn = self.name(step).to_owned();
         let subject = subst_text(text(step, "subject").ok_or("no subject")?, &self.env);
         let sub = text(step, "sub").ok_or("no sub")?.to_owned();
-        self.talk.add_sub(&conn, &sub, &subject, text(step, "queue"))?;
-        self.talk.flush(&conn)?;
+        self.clients.add_sub(&conn, &sub, &subject, text(step, "queue"))?;
+        self.clients.flush(&conn)?;
         Ok(Found::default())
     }
 
@@ -232,29 +234,31 @@ impl Run {
             let mut env = self.env.clone();
             env.insert("i".to_owned(), json!(i));
             let message = self.message(step, &env)?;
-            self.talk.say(&conn, &ClientOp::Pub(message))?;
+            self.clients.send_op(&conn, &ClientOp::Pub(message))?;
         }
-        self.talk.flush(&conn)?;
+        self.clients.flush(&conn)?;
         Ok(Found::default())
     }
 
     fn request(&mut self, step: &Value, within: Span) -> Result<(Option<Message>, String), String> {
         let conn = self.name(step).to_owned();
-        let client = self.talk.conns.get(&conn).ok_or("no such connection")?.client.clone();
-        self.talk.counter += 1;
-        let inbox = format!("_INBOX.case.{}", self.talk.counter);
-        self.talk.add_sub(&conn, "request", &inbox, None)?;
+        let client = self.clients.conns.get(&conn).ok_or("no such connection")?.client.clone();
+        self.clients.counter += 1;
+        let inbox = format!("_INBOX.case.{}", self.clients.counter);
+        self.clients.add_sub(&conn, "request", &inbox, None)?;
         let env = self.env.clone();
         let mut message = self.message(step, &env)?;
         message.reply = Some(inbox.as_str().into());
-        self.talk.say(&conn, &ClientOp::Pub(message))?;
-        self.talk
-            .wait(within, |talk| !talk.subs["request"].queue.is_empty() || talk.is_closed(&client));
-        let sub = self.talk.subs.remove("request").ok_or("no request")?;
-        if self.talk.is_closed(&client) {
+        self.clients.send_op(&conn, &ClientOp::Pub(message))?;
+        self.clients.wait(within, |clients| {
+            !clients.subs["request"].queue.is_empty() || clients.is_closed(&client)
+        });
+        let sub = self.clients.subs.remove("request").ok_or("no request")?;
+        if self.clients.is_closed(&client) {
             return Err("the server closed the connection".into());
         }
-        self.talk.say(&conn, &ClientOp::Unsub { sid: sub.sid.as_str().into(), max: None })?;
+        self.clients
+            .send_op(&conn, &ClientOp::Unsub { sid: sub.sid.as_str().into(), max: None })?;
         Ok((sub.queue.front().map(|(_, message)| message.clone()), inbox))
     }
 
@@ -275,16 +279,16 @@ impl Run {
     }
 
     fn poll(&mut self, step: &Value) -> Outcome {
-        let end = self.talk.world.now() + millis(step, "within_ms", 15_000);
+        let end = self.clients.world.now() + millis(step, "within_ms", 15_000);
         loop {
-            let left = end.since(self.talk.world.now());
+            let left = end.since(self.clients.world.now());
             let within = left.min(Span::secs(2)).max(Span::millis(200));
             let (reply, inbox) = self.request(step, within)?;
             let found = self.judge(step, reply.as_ref(), &inbox);
-            if found.diffs.is_empty() || self.talk.world.now() >= end {
+            if found.diffs.is_empty() || self.clients.world.now() >= end {
                 return Ok(found);
             }
-            self.talk.pass(millis(step, "every_ms", 100));
+            self.clients.pass(millis(step, "every_ms", 100));
         }
     }
 
@@ -300,9 +304,9 @@ impl Run {
         let skip = text(step, "skip") == Some("heartbeats");
         let wanted = step["messages"].as_array().cloned().unwrap_or_default();
         let mut got = Vec::new();
-        self.talk.wait(millis(step, "within_ms", 5_000), |talk| {
+        self.clients.wait(millis(step, "within_ms", 5_000), |clients| {
             while got.len() < wanted.len() {
-                match talk.next(&subs, skip) {
+                match clients.next(&subs, skip) {
                     Some(message) => got.push(message),
                     None => break,
                 }
@@ -334,9 +338,9 @@ impl Run {
     fn expect_none(&mut self, step: &Value) -> Outcome {
         let subs = Self::sub_names(step);
         let skip = text(step, "skip") == Some("heartbeats");
-        self.talk.pass(millis(step, "for_ms", 0));
+        self.clients.pass(millis(step, "for_ms", 0));
         let mut found = Found::default();
-        while let Some(message) = self.talk.next(&subs, skip) {
+        while let Some(message) = self.clients.next(&subs, skip) {
             let text = message.text();
             found.diffs.push(format!("expected no message, got {} {text}", message.subject));
         }
@@ -347,12 +351,13 @@ impl Run {
         let conn = self.name(step).to_owned();
         if let Some(send) = text(step, "send") {
             let bytes = subst_text(send, &self.env).into_bytes();
-            self.talk.send(&conn, bytes)?;
+            self.clients.send_bytes(&conn, bytes)?;
         }
         let wanted = step["expect"].as_array().map_or(0, Vec::len);
-        self.talk
-            .wait(millis(step, "within_ms", 5_000), |talk| talk.conns[&conn].lines.len() >= wanted);
-        let lines = &mut self.talk.conns.get_mut(&conn).ok_or("no such connection")?.lines;
+        self.clients.wait(millis(step, "within_ms", 5_000), |clients| {
+            clients.conns[&conn].lines.len() >= wanted
+        });
+        let lines = &mut self.clients.conns.get_mut(&conn).ok_or("no such connection")?.lines;
         let got: Vec<String> = lines.drain(..wanted.min(lines.len())).collect();
         let mut found = Found::default();
         compare(&step["expect"], &json!(got), "lines", &self.env, &mut found);
@@ -367,27 +372,27 @@ impl Run {
         let server = subst_text(text(step, "server").unwrap_or_default(), &self.env);
         let cluster = server.rsplit_once('-').map_or("", |(cluster, _)| cluster);
         let process = format!("{cluster}/{server}");
-        let id = self.talk.world.process(&process).ok_or("no such server")?;
+        let id = self.clients.world.process(&process).ok_or("no such server")?;
         if kind == "corrupt_message" {
             let stream = text(step, "stream").map(str::to_owned);
-            self.talk.apply_input(CORRUPT_MESSAGE.of(process, stream))?;
+            self.clients.apply_input(CORRUPT_MESSAGE.of(process, stream))?;
             return Ok(Found::default());
         }
         match kind {
-            "stop_server" => self.talk.apply_input(STOP.at(process))?,
-            "kill_server" => self.talk.apply_input(CRASH.at(process))?,
-            "start_server" => self.talk.apply_input(Input::Restart { process })?,
+            "stop_server" => self.clients.apply_input(STOP.at(process))?,
+            "kill_server" => self.clients.apply_input(CRASH.at(process))?,
+            "start_server" => self.clients.apply_input(Input::Restart { process })?,
             other => return Err(format!("the fault {other} is not simulated yet")),
         }
         let starts = kind == "start_server";
-        let done = self.talk.wait(Span::secs(20), |talk| {
-            let up = talk.world.sim().state(id) != Some(ProcState::Down);
-            up == starts && (!starts || talk.has_recovered())
+        let done = self.clients.wait(Span::secs(20), |clients| {
+            let up = clients.world.sim().state(id) != Some(ProcState::Down);
+            up == starts && (!starts || clients.has_recovered())
         });
         if !done {
             return Err("the fault does not come to an end".into());
         }
-        self.talk.pass(Span::millis(500));
+        self.clients.pass(Span::millis(500));
         Ok(Found::default())
     }
 
@@ -395,14 +400,14 @@ impl Run {
     fn link_fault(&mut self, step: &Value, cut: bool) -> Outcome {
         let end = |name: &str| Ok::<_, String>(text(step, name).ok_or("no end")?.to_owned());
         let (a, b) = (end("from")?, end("to")?);
-        self.talk.apply_input(if cut { CUT.between(a, b) } else { Input::Heal { a, b } })?;
-        let up = |talk: &mut Talk| {
-            talk.world.servers().any(|(_, _, s)| s.router().leafs().next().is_some())
+        self.clients.apply_input(if cut { CUT.between(a, b) } else { Input::Heal { a, b } })?;
+        let up = |clients: &mut Clients| {
+            clients.world.servers().any(|(_, _, s)| s.router().leafs().next().is_some())
         };
-        if !self.talk.wait(Span::secs(20), |talk| up(talk) != cut) {
+        if !self.clients.wait(Span::secs(20), |clients| up(clients) != cut) {
             return Err("the fault does not come to an end".into());
         }
-        self.talk.pass(Span::millis(500));
+        self.clients.pass(Span::millis(500));
         Ok(Found::default())
     }
 }

@@ -53,7 +53,7 @@ impl Server {
 
     /// Handles a frame of another server of the cluster.
     pub(super) fn handle_route_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: RouteOp) {
-        let Some(peer) = self.cluster.router.routes.heard(conn) else { return };
+        let Some(peer) = self.cluster.router.routes.record_activity(conn) else { return };
         match op {
             RouteOp::Proposal(command) => {
                 if self.cluster.leads_meta() {
@@ -82,7 +82,9 @@ impl Server {
 
     /// Handles a frame of a server of another cluster.
     pub(super) fn handle_leaf_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: LeafOp) {
-        let Some((cluster, from_hub)) = self.cluster.router.heard_leaf(conn) else { return };
+        let Some((cluster, from_hub)) = self.cluster.router.record_leaf_activity(conn) else {
+            return;
+        };
         if let LeafOp::Message { message, to, queues, plain } = op {
             let to = to.as_ref().unwrap_or(&message.subject);
             let (queues, cluster) = (&*queues, &cluster);

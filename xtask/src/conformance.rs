@@ -14,6 +14,7 @@ use crate::util::{build_binary, files_ending_in};
 pub(crate) fn real_server(sh: &Shell) -> Result<()> {
     let (python, server) = (tools::python(sh)?, tools::nats_server(sh)?);
     cmd!(sh, "{python} tests/conformance/check.py --nats-server {server} --jobs 4 --attempts 3")
+        .env("ZONEINFO", tools::time_zones(sh)?)
         .run()?;
     Ok(())
 }

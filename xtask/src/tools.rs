@@ -13,6 +13,7 @@ const WASM_BINDGEN: &str = "0.2.130";
 const WASM_OPT: &str = "132";
 const NATS_SERVER: &str = "2.15.1";
 const NATS_PY: &str = "2.16.0";
+const TZDATA: &str = "2026.6";
 const GO: &str = "1.27.3";
 
 /// Returns the folder of the installed tools.
@@ -92,6 +93,12 @@ pub(crate) fn nats_server(sh: &Shell) -> Result<PathBuf> {
 /// Installs the official Python client and returns the folder for `PYTHONPATH`.
 pub(crate) fn nats_py(sh: &Shell) -> Result<PathBuf> {
     pip_install(sh, "nats-py", NATS_PY)
+}
+
+/// Installs the IANA time zones and returns the folder for Go's `ZONEINFO`. The real server needs them for
+/// schedules, and small containers have none.
+pub(crate) fn time_zones(sh: &Shell) -> Result<PathBuf> {
+    Ok(pip_install(sh, "tzdata", TZDATA)?.join("tzdata").join("zoneinfo"))
 }
 
 /// Installs Go and returns its path.

@@ -150,7 +150,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         let able = |progress: &&Progress| {
             self.is_member(progress.peer)
                 && !progress.has_left
-                && progress.is_heard(now, self.timing.transfer_health)
+                && progress.was_heard_within(now, self.timing.transfer_health)
                 && progress.was_sent_all(last_index)
         };
         let candidates = || self.volatile.progress.iter().filter(able);

@@ -40,7 +40,7 @@ impl Progress {
     }
 
     /// Returns whether it was heard from less than `window` ago.
-    pub fn is_heard(&self, now: Time, window: Span) -> bool {
+    pub fn was_heard_within(&self, now: Time, window: Span) -> bool {
         self.last_heard.is_some_and(|heard| now.since(heard) < window)
     }
 

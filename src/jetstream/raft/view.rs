@@ -134,7 +134,7 @@ impl<E, S> Raft<E, S> {
         self.progress(peer).is_some_and(|progress| {
             let has_all =
                 self.volatile.leader == Some(peer) || progress.match_index >= self.volatile.applied;
-            has_all && progress.is_heard(now, self.timing.lost_quorum)
+            has_all && progress.was_heard_within(now, self.timing.lost_quorum)
         })
     }
 
@@ -163,7 +163,7 @@ impl<E, S> Raft<E, S> {
     pub fn has_quorum(&self, now: Time) -> bool {
         let window = self.timing.lost_quorum;
         let members = self.volatile.progress.iter().filter(|other| self.is_member(other.peer));
-        let heard = members.filter(|peer| peer.is_heard(now, window));
+        let heard = members.filter(|peer| peer.was_heard_within(now, window));
         heard.count() + 1 >= quorum(self.disk.peers.len())
     }
 }

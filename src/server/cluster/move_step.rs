@@ -85,7 +85,8 @@ pub(super) fn next(
 
 fn is_here(raft: &GroupRaft, peer: PeerId, now: Time) -> bool {
     let window = raft.timing().transfer_health;
-    peer == raft.id() || raft.progress(peer).is_some_and(|known| known.is_heard(now, window))
+    peer == raft.id()
+        || raft.progress(peer).is_some_and(|known| known.was_heard_within(now, window))
 }
 
 fn has_everything(raft: &GroupRaft, peer: PeerId, now: Time) -> bool {

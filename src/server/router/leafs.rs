@@ -183,7 +183,7 @@ impl Router {
 
     /// Returns the cluster at the other end of a leaf connection from which a frame has come, and whether
     /// that is the hub.
-    pub(crate) fn heard_leaf(&mut self, conn: ConnId) -> Option<(Arc<str>, bool)> {
+    pub(crate) fn record_leaf_activity(&mut self, conn: ConnId) -> Option<(Arc<str>, bool)> {
         let leaf = self.leafs.get_mut(&conn)?;
         leaf.pings_out = 0;
         Some((Arc::clone(&leaf.cluster), leaf.remote.is_some()))

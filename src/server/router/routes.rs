@@ -124,8 +124,8 @@ impl Routes {
         all.map(|(key, target, weight)| Change::Route(key, target, weight, 0)).collect()
     }
 
-    /// Returns the server at the other end of a route from which a frame has come.
-    pub(crate) fn heard(&mut self, conn: ConnId) -> Option<ProcId> {
+    /// Records that a frame has come over a route. Returns the server at its other end.
+    pub(crate) fn record_activity(&mut self, conn: ConnId) -> Option<ProcId> {
         let (peer, route) = self.all.iter_mut().find(|(_, route)| route.conn == conn)?;
         route.pings_out = 0;
         Some(*peer)

@@ -171,11 +171,13 @@ fn task_name(out: CaptionBuilder, names: Names<'_>, member: ProcId, task: &Task)
 /// Returns the summary of a message trace, when a client unsubscribes from the trace reports.
 fn traced(names: Names<'_>, event: &Event, record: &OpRecord) -> Option<CaptionBuilder> {
     match &*record.call {
-        Call::Subscribe { subject, .. } if subject.starts_with(TRACES) => message_trace::whole(
-            names,
-            CaptionBuilder::about(event.id).class(Class::Publish),
-            record.started,
-        ),
+        Call::Subscribe { subject, .. } if subject.starts_with(TRACES) => {
+            message_trace::describe_path(
+                names,
+                CaptionBuilder::about(event.id).class(Class::Publish),
+                record.started,
+            )
+        }
         _ => None,
     }
 }

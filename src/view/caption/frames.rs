@@ -24,7 +24,7 @@ pub(super) fn client_op(
 ) -> CaptionBuilder {
     match op {
         ClientOp::Pub(message) if is_api(&message.subject) => match Pull::of(message) {
-            Some(pull) => pull.asks(names, out, to),
+            Some(pull) => pull.describe(names, out, to),
             None => out
                 .text(" sends ")
                 .process(names, to)
@@ -33,7 +33,7 @@ pub(super) fn client_op(
         },
         ClientOp::Pub(message) if message.subject.starts_with("$JS.ACK.") => {
             match AckMessage::of(message) {
-                Some(answered) => answered.says(names, out, to),
+                Some(answered) => answered.describe(names, out, to),
                 None => out.text(" sends ").process(names, to).text(" an ack"),
             }
         }

@@ -203,7 +203,7 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             let out = out.class(Class::Publish).text("From ").process(names, me);
             let out = out.text(", the trace of ").message(&super::api_name(subject));
             match TraceHop::of(names, event).filter(|part| !part.is_nowhere()) {
-                Some(part) => part.goes_to(names, out.text(" leads to ")),
+                Some(part) => part.describe_receivers(names, out.text(" leads to ")),
                 None => out.text(" leads nowhere: no subscriber or stream wants it"),
             }
         }

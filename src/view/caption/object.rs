@@ -60,7 +60,7 @@ pub(super) fn ended(
             .class(Class::ControlReply)
             .text(&format!(
                 " gets {}, and the digest matches: ",
-                whole(got.info.size, got.info.chunks)
+                size_and_chunks(got.info.size, got.info.chunks)
             ))
             .code(got.info.digest.as_deref().unwrap_or_default()),
         Ok(done) => out.class(Class::ControlReply).text(" gets the answer: ").text(&text(done)),
@@ -89,16 +89,16 @@ fn text(done: &ObjectResult) -> String {
         }
         ObjectResult::Stored(info) => match info.link() {
             Some(_) => "the link is stored".to_owned(),
-            None => format!("stored: {}", whole(info.size, info.chunks)),
+            None => format!("stored: {}", size_and_chunks(info.size, info.chunks)),
         },
         ObjectResult::Info(info, _) if info.deleted => "it is deleted".to_owned(),
-        ObjectResult::Info(info, _) => whole(info.size, info.chunks),
-        ObjectResult::Downloaded(got) => whole(got.info.size, got.info.chunks),
+        ObjectResult::Info(info, _) => size_and_chunks(info.size, info.chunks),
+        ObjectResult::Downloaded(got) => size_and_chunks(got.info.size, got.info.chunks),
         ObjectResult::List(metas) => count(metas.len() as u64, "object"),
         ObjectResult::Gone => "it is gone".to_owned(),
     }
 }
 
-fn whole(bytes: u64, chunks: u64) -> String {
+fn size_and_chunks(bytes: u64, chunks: u64) -> String {
     format!("{} in {}", size(bytes), count(chunks, "chunk"))
 }

@@ -35,7 +35,12 @@ impl Pull {
     }
 
     /// Adds " asks n2 for 3 messages of consumer work".
-    pub(super) fn asks(&self, names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
+    pub(super) fn describe(
+        &self,
+        names: Names<'_>,
+        out: CaptionBuilder,
+        to: ProcId,
+    ) -> CaptionBuilder {
         let out = out.text(" asks ").process(names, to).text(" for ");
         consumer(names, out.text(&count(self.batch, "message")), to, &self.stream, &self.consumer)
     }
@@ -106,7 +111,12 @@ impl AckMessage {
     }
 
     /// Adds " sends n2 the ack for sequence 3 of consumer work".
-    pub(super) fn says(&self, names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
+    pub(super) fn describe(
+        &self,
+        names: Names<'_>,
+        out: CaptionBuilder,
+        to: ProcId,
+    ) -> CaptionBuilder {
         let out = out.text(" sends ").process(names, to).text(" ").text(&self.words());
         consumer(names, out, to, &self.delivery.stream, &self.delivery.consumer)
     }

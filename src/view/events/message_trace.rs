@@ -46,7 +46,7 @@ impl<'a> TraceHop<'a> {
     }
 
     /// Adds the receivers: "n3 and to ORDERS".
-    pub fn goes_to(self, names: Names<'_>, out: CaptionBuilder) -> CaptionBuilder {
+    pub fn describe_receivers(self, names: Names<'_>, out: CaptionBuilder) -> CaptionBuilder {
         let out = out.processes(names, self.to);
         let Some(stream) = self.stream else { return out };
         let out = if self.to.is_empty() { out } else { out.text(" and to ") };
@@ -84,7 +84,7 @@ pub fn last(world: &World) -> Option<Time> {
 
 /// Describes the whole path: "The trace of orders.new leads from cli to n2, from n2 to n3 and to ORDERS, from
 /// n3 to audit".
-pub fn whole(names: Names<'_>, out: CaptionBuilder, began: Time) -> Option<CaptionBuilder> {
+pub fn describe_path(names: Names<'_>, out: CaptionBuilder, began: Time) -> Option<CaptionBuilder> {
     let parts = since(names, began);
     let first = parts.first()?;
     let out = out.text("The trace of ").message(first.subject).text(" leads from ");
@@ -92,7 +92,10 @@ pub fn whole(names: Names<'_>, out: CaptionBuilder, began: Time) -> Option<Capti
     for part in &parts {
         out = match part.is_nowhere() {
             true => out.text(" and no further: no subscriber or stream wants it"),
-            false => part.goes_to(names, out.text(", from ").process(names, part.at).text(" to ")),
+            false => part.describe_receivers(
+                names,
+                out.text(", from ").process(names, part.at).text(" to "),
+            ),
         };
     }
     Some(out)

@@ -141,13 +141,13 @@ fn is_by_app(names: Names<'_>, event: EventId) -> bool {
         }
         _ => None,
     });
-    call.and_then(|(by, op)| whole(names.world(), by, op)).is_some_and(|record| record.own)
+    call.and_then(|(by, op)| outermost(names.world(), by, op)).is_some_and(|record| record.own)
 }
 
 /// Returns the outermost call that this one is part of.
-fn whole(world: &World, by: ProcId, op: OpId) -> Option<&OpRecord> {
+fn outermost(world: &World, by: ProcId, op: OpId) -> Option<&OpRecord> {
     let record = world.client(by)?.op(op)?;
-    record.part_of.map_or(Some(record), |of| whole(world, by, of))
+    record.part_of.map_or(Some(record), |of| outermost(world, by, of))
 }
 
 /// Returns the cluster of the stream to which a Raft group of this server belongs; none for other groups.

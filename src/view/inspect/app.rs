@@ -158,7 +158,7 @@ fn behaviour(names: Names<'_>, process: ProcId, client: &Client) -> Option<Tab> 
     let mut sections = Vec::new();
     if let Some(words) = activity::words(client) {
         let mut list = vec![fact("now", words)];
-        for (task, how) in activity::in_hand(client, world.now()) {
+        for (task, how) in activity::held_tasks(client, world.now()) {
             let entity =
                 Entity::Message { cluster, stream: Arc::clone(&task.stream), seq: task.seq };
             let name = format!("message {}", task.seq);

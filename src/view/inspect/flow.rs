@@ -30,7 +30,7 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
     first.push(facts("", about(names, &flow)));
     first.extend(transforms(&flow));
     first.push(facts("Internal consumer at the origin", consumer(names, &flow)));
-    first.push(kept(names, &flow));
+    first.push(removed_at_origin(names, &flow));
     first.extend(companions(names, &flow));
     let mut tabs = vec![Tab { name: "Status", sections: first }];
     tabs.extend(api(names, &flow));
@@ -52,7 +52,7 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
             stat("copied up to", copied),
             stat("behind", grouped(flow.behind())),
             stat("reported lag", said),
-            stat("last heard", heard(&flow)),
+            stat("last heard", time_since_heard(&flow)),
         ],
         tabs,
         knobs: None,
@@ -85,7 +85,7 @@ fn companions(names: Names<'_>, flow: &Flow<'_>) -> Option<Section> {
 }
 
 /// Returns the time since the origin was last heard from.
-pub(super) fn heard(flow: &Flow<'_>) -> String {
+pub(super) fn time_since_heard(flow: &Flow<'_>) -> String {
     flow.silent.map_or_else(|| "never".to_owned(), age)
 }
 
@@ -181,8 +181,8 @@ fn consumer(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
 }
 
 /// Returns the messages that the origin has removed and the stream still has.
-pub(super) fn kept(names: Names<'_>, flow: &Flow<'_>) -> Section {
-    let kept = flow.kept(&names.world().streams());
+pub(super) fn removed_at_origin(names: Names<'_>, flow: &Flow<'_>) -> Section {
+    let kept = flow.removed_at_origin(&names.world().streams());
     if kept.is_empty() {
         return Section::Note(NOT_REPLICATED.to_owned());
     }

@@ -65,7 +65,7 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
         );
         list.extend(denied(&out, &joined.from, &joined.to));
         list.extend(denied(&joined.deny_imports, &joined.to, &joined.from));
-        actions.push(whole(&joined.from, &joined.to, link.cut));
+        actions.push(cut_or_heal(&joined.from, &joined.to, link.cut));
     }
     Some(Inspection {
         entity: Entity::link(a, b),
@@ -123,7 +123,7 @@ fn flights(names: Names<'_>, a: ProcId, b: ProcId) -> Vec<Row> {
 }
 
 /// Returns the action for all links between two clusters: if only one is cut, the leaf node uses another.
-fn whole(leaf: &str, hub: &str, cut: bool) -> Action {
+fn cut_or_heal(leaf: &str, hub: &str, cut: bool) -> Action {
     let (a, b) = (leaf.to_owned(), hub.to_owned());
     Action {
         label: format!("{} all links {leaf}–{hub}", if cut { "Heal" } else { "Cut" }),

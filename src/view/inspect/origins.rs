@@ -6,7 +6,7 @@ use crate::view::model::{Row, Section};
 use crate::view::query::flow::Flow;
 use crate::world::StreamView;
 
-use super::flow::{heard, kept};
+use super::flow::{removed_at_origin, time_since_heard};
 use super::parts::{row, table};
 
 /// Returns the progress of a stream's mirror or sources, and that of the streams that copy from it. Empty
@@ -34,7 +34,7 @@ pub(super) fn sections(names: Names<'_>, view: &StreamView<'_>) -> Vec<Section> 
         ];
         let rows = into.iter().map(|flow| origin(flow)).collect();
         sections.push(table(title, columns, rows, ""));
-        sections.extend(into.iter().map(|flow| kept(names, flow)).take(1));
+        sections.extend(into.iter().map(|flow| removed_at_origin(names, flow)).take(1));
     }
     if !out.is_empty() {
         let columns = vec!["Stream", "Status", "Internal consumer"];
@@ -50,7 +50,7 @@ pub(super) fn last_heard(names: Names<'_>, view: &StreamView<'_>) -> Option<Stri
     let into = Flow::among(names.world(), std::slice::from_ref(view));
     // Never is longer than any time.
     let longest = into.iter().max_by_key(|flow| flow.silent.map_or(u64::MAX, |silent| silent.0));
-    longest.map(heard)
+    longest.map(time_since_heard)
 }
 
 fn origin(flow: &Flow<'_>) -> Row {
@@ -62,7 +62,7 @@ fn origin(flow: &Flow<'_>) -> Row {
             flow.origin(),
             flow.takes().unwrap_or_else(|| "everything".to_owned()),
             flow.state.word().to_owned(),
-            heard(flow),
+            time_since_heard(flow),
             grouped(flow.behind()),
             copied,
             consumer(flow),

@@ -124,7 +124,7 @@ pub(crate) fn progress(since: Time, until: Time, now: Time) -> f64 {
 }
 
 /// Returns the messages that an application has in hand with a sentence for each, the one in progress first.
-pub(crate) fn in_hand(client: &Client, now: Time) -> Vec<(Arc<Task>, String)> {
+pub(crate) fn held_tasks(client: &Client, now: Time) -> Vec<(Arc<Task>, String)> {
     let doing = client.activity();
     let in_hand = client.program().map_or_else(Vec::new, Program::held_tasks);
     let (tasks, work) = match &doing {

@@ -248,7 +248,7 @@ impl<'a> Flow<'a> {
 
     /// Returns the messages that the origin has removed and the stream still has, newest first: deletes,
     /// purges and removals by limits are not replicated.
-    pub fn kept(&self, streams: &[StreamView<'a>]) -> Vec<&'a Arc<StoredMessage>> {
+    pub fn removed_at_origin(&self, streams: &[StreamView<'a>]) -> Vec<&'a Arc<StoredMessage>> {
         let best = |cluster: usize, name: &str| {
             let mut all = streams.iter();
             all.find(|view| view.cluster == cluster && **view.name == *name)

@@ -1,7 +1,7 @@
 //! Messages that cause themselves: the real server handles them for ever. Here time passes meanwhile, so
 //! that the page does not hang and somebody can stop them.
 
-use super::numbers::{api, lone, pass, publish, say};
+use super::numbers::{api, lone, pass, publish, send};
 use super::*;
 
 /// Returns the number of messages that a stream has ever stored.
@@ -41,7 +41,7 @@ fn a_message_that_gives_itself_back_goes_round_in_time() {
         world.step();
     }
     assert!(world.now() > began + Span::millis(50), "{}", world.now().since(began));
-    say(&mut world, "PING\r\n");
+    send(&mut world, "PING\r\n");
     api(&mut world, "STREAM.DELETE.S", "");
     pass(&mut world, Span::secs(10));
 }
@@ -59,14 +59,14 @@ fn nobody_is_sent_to_for_ever_behind_a_link_that_carries_nothing() {
     world.run_until(world.now() + Span::millis(100));
     let hello = "CONNECT {\"headers\":true,\"no_responders\":true}\r\nSUB in.x 1\r\n";
     world.try_apply_input(&Input::Bytes { client: "hub".to_owned(), bytes: hello.into() }).unwrap();
-    say(&mut world, "CONNECT {\"headers\":true}\r\n");
+    send(&mut world, "CONNECT {\"headers\":true}\r\n");
     api(&mut world, "STREAM.CREATE.S", r#""name":"S","subjects":["s.>"]"#);
     publish(&mut world, "s.a", "1");
     let config =
         r#""stream_name":"S","config":{"name":"C","durable_name":"C","ack_policy":"explicit"}"#;
     api(&mut world, "CONSUMER.CREATE.S.C", config);
     pass(&mut world, Span::secs(1));
-    say(&mut world, "PUB $JS.API.CONSUMER.MSG.NEXT.S.C in.x 11\r\n{\"batch\":5}\r\n");
+    send(&mut world, "PUB $JS.API.CONSUMER.MSG.NEXT.S.C in.x 11\r\n{\"batch\":5}\r\n");
     pass(&mut world, Span::secs(10));
     let consumer = world.consumer(1, "S", "C").expect("a consumer");
     let best = consumer.replicas.first().expect("a copy");

@@ -41,23 +41,23 @@ fn with_servers(servers: &[&str]) -> World {
         .unwrap();
     world.run_until(world.now() + Span::millis(10));
     let hello = "CONNECT {\"headers\":true,\"no_responders\":true}\r\nSUB in 1\r\nSUB push 2\r\n";
-    say(&mut world, hello);
+    send(&mut world, hello);
     world
 }
 
-pub(super) fn say(world: &mut World, text: &str) {
+pub(super) fn send(world: &mut World, text: &str) {
     world.try_apply_input(&Input::Bytes { client: "c".to_owned(), bytes: text.into() }).unwrap();
     pass(world, Span::millis(20));
 }
 
 pub(super) fn publish(world: &mut World, subject: &str, body: &str) {
-    say(world, &format!("PUB {subject} in {}\r\n{body}\r\n", body.len()));
+    send(world, &format!("PUB {subject} in {}\r\n{body}\r\n", body.len()));
 }
 
 fn with_header(world: &mut World, subject: &str, header: &str, body: &str) {
     let headers = format!("NATS/1.0\r\n{header}\r\n\r\n");
     let (head, all) = (headers.len(), headers.len() + body.len());
-    say(world, &format!("HPUB {subject} in {head} {all}\r\n{headers}{body}\r\n"));
+    send(world, &format!("HPUB {subject} in {head} {all}\r\n{headers}{body}\r\n"));
 }
 
 pub(super) fn api(world: &mut World, what: &str, body: &str) {
@@ -328,7 +328,7 @@ fn the_protocol_can_have_any_number() {
     for line in ["UNSUB 1 #\r\n", "PUB a #\r\n", "HPUB a # #\r\n", "HPUB a 12 #\r\n", "SUB a #\r\n"]
     {
         wrong.extend(with_all(&world, line, |world, number| {
-            say(world, &line.replace('#', number));
+            send(world, &line.replace('#', number));
         }));
     }
     assert_eq!(wrong, [""; 0]);

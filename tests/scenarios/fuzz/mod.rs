@@ -1,8 +1,8 @@
 //! The fuzz targets: all code that reads input from outside.
 
+mod client;
 mod look;
 mod samples;
-mod talk;
 
 use std::sync::Arc;
 
@@ -20,8 +20,8 @@ use windtunnel::samples::Language;
 use windtunnel::view::Player;
 use windtunnel::world::{Topology, World, scenes};
 
+use client::{RawClient, pass};
 use look::look;
-use talk::{Talk, pass};
 
 /// The highest number of steps that a lesson or a link is played.
 const FAR: u64 = 4_000;
@@ -31,8 +31,8 @@ fn codec() {
     let run = |input: &[u8]| {
         let mut understood = 0;
         let lines = input.split(|byte| *byte == b'\n');
-        let bytes: Vec<u8> = lines.flat_map(|line| talk::frame(line, "a.b")).collect();
-        let bytes = [talk::HELLO, &bytes].concat();
+        let bytes: Vec<u8> = lines.flat_map(|line| client::frame(line, "a.b")).collect();
+        let bytes = [client::HELLO, &bytes].concat();
         let (mut client, mut server) = (ClientParser::new(1_000), ServerParser::default());
         for part in [&bytes[..bytes.len() / 3], &bytes[bytes.len() / 3..]] {
             client.feed(part);
@@ -49,31 +49,31 @@ fn codec() {
 
 #[test]
 fn api() {
-    let begins = Talk::new(Topology::single("main", &["n1"]));
+    let begins = RawClient::new(Topology::single("main", &["n1"]));
     let run = |input: &[u8]| {
-        let mut talk = begins.clone();
+        let mut client = begins.clone();
         for line in input.split(|byte| *byte == b'\n') {
             let end = line.iter().position(|byte| *byte == b' ').unwrap_or(line.len());
             let (subject, body) = line.split_at(end);
             let subject = String::from_utf8_lossy(subject);
             let body = body.get(1..).unwrap_or_default();
-            talk.publish(&subject, body);
+            client.publish(&subject, body);
         }
-        talk.finish()
+        client.finish()
     };
     Target { name: "api", samples: samples::requests(), cases: 200, run: &run }.fuzz();
 }
 
 #[test]
 fn wire() {
-    let begins = Talk::new(scenes::one_order());
+    let begins = RawClient::new(scenes::one_order());
     let run = |input: &[u8]| {
-        let mut talk = begins.clone();
+        let mut client = begins.clone();
         for line in input.split(|byte| *byte == b'\n') {
-            let bytes = talk::frame(line, &talk.last_ack());
-            talk.say(&bytes);
+            let bytes = client::frame(line, &client.last_ack());
+            client.send(&bytes);
         }
-        talk.finish()
+        client.finish()
     };
     Target { name: "wire", samples: samples::talks(), cases: 100, run: &run }.fuzz();
 }
@@ -163,28 +163,28 @@ fn link() {
 
 #[test]
 fn snapshot() {
-    let begins = Talk::new(Topology::single("main", &["n1"]));
+    let begins = RawClient::new(Topology::single("main", &["n1"]));
     let run = |input: &[u8]| {
         let _ = Backup::unpack(input);
         let packed = samples::archive(input);
         if Backup::unpack(&packed).is_err() {
             return false;
         }
-        let mut talk = begins.clone();
+        let mut client = begins.clone();
         let config = r#"{"config":{"name":"R","subjects":["orders.>"],"allow_msg_ttl":true}}"#;
-        talk.publish("$JS.API.STREAM.RESTORE.R", config.as_bytes());
-        let Some(subject) = talk.deliver_subject() else { panic!("a restore does not begin") };
+        client.publish("$JS.API.STREAM.RESTORE.R", config.as_bytes());
+        let Some(subject) = client.deliver_subject() else { panic!("a restore does not begin") };
         for chunk in [&packed[..], b""] {
-            talk.publish(&subject, chunk);
+            client.publish(&subject, chunk);
         }
         for consumer in ["work", "fresh", "push"] {
-            talk.publish(&format!("$JS.API.CONSUMER.MSG.NEXT.R.{consumer}"), b"9");
-            talk.publish(&talk.last_ack(), b"-NAK");
-            talk.publish(&format!("$JS.API.CONSUMER.INFO.R.{consumer}"), b"");
+            client.publish(&format!("$JS.API.CONSUMER.MSG.NEXT.R.{consumer}"), b"9");
+            client.publish(&client.last_ack(), b"-NAK");
+            client.publish(&format!("$JS.API.CONSUMER.INFO.R.{consumer}"), b"");
         }
-        talk.publish("orders.new", b"x");
-        talk.publish("$JS.API.STREAM.INFO.R", b"");
-        talk.finish()
+        client.publish("orders.new", b"x");
+        client.publish("$JS.API.STREAM.INFO.R", b"");
+        client.finish()
     };
     Target { name: "snapshot", samples: samples::backups(), cases: 250, run: &run }.fuzz();
 }

@@ -132,7 +132,7 @@ fn works<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<Templa
 /// Returns the story of a message that reaches a subscriber or a reader of its stream.
 fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Option<Template<'a>> {
     let me = Word::Me;
-    if matches!(&*app_call.whole().op.call, Call::Kv(_) | Call::Object(_)) {
+    if matches!(&*app_call.outermost().op.call, Call::Kv(_) | Call::Object(_)) {
         return None;
     }
     if subject.starts_with("$JS.EVENT.") {

@@ -35,16 +35,16 @@ impl<'a> AppCall<'a> {
     }
 
     /// Returns the outermost call that this one is part of.
-    pub(super) fn whole(self) -> Self {
+    pub(super) fn outermost(self) -> Self {
         let part_of = self.op.part_of.and_then(|id| Some((id, self.client.op(id)?)));
-        part_of.map_or(self, |(id, op)| Self { id, op, ..self }.whole())
+        part_of.map_or(self, |(id, op)| Self { id, op, ..self }.outermost())
     }
 
     /// Returns whether an application only repeats its last write to its bucket, with the same result: it
     /// renews a key, or fails again to create one. The result of the current call is not always known
     /// yet.
     pub(super) fn is_routine(self, cx: &Context<'_>, goes_well: Option<bool>) -> bool {
-        let Self { id, op, client, by } = self.whole();
+        let Self { id, op, client, by } = self.outermost();
         if !writes_by_itself(op) {
             return false;
         }

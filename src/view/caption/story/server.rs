@@ -173,7 +173,7 @@ fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Tem
             let here = newest(view.best()?.stream).filter(|other| other.subject == message.subject);
             let (app_call, here) = (AppCall::of(cx)?, here.count() as u64);
             let (Call::Upload(upload), Call::Object(whole)) =
-                (&*app_call.op.call, &*app_call.whole().op.call)
+                (&*app_call.op.call, &*app_call.outermost().op.call)
             else {
                 return None;
             };
@@ -297,7 +297,7 @@ fn removed<'a>(
         }
         (Removal::Consumed, _) => template(70, "removed|{} deletes {}", &[name, what]),
         (Removal::Purged, Some(SubjectKind::Chunk { .. })) => {
-            let Call::Object(object) = &*AppCall::of(cx)?.whole().op.call else { return None };
+            let Call::Object(object) = &*AppCall::of(cx)?.outermost().op.call else { return None };
             let object = Word::Code(&object.name);
             template(83, "removed|{} deletes the old chunks of {}", &[name, object])
         }

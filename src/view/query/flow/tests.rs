@@ -216,7 +216,7 @@ fn sources_name_what_they_take_and_what_becomes_of_it() {
     // A message from there is told apart from one that was published here.
     api(&mut player, "STREAM.PURGE.ORDERS", "");
     let flow = Flow::find(player.world(), &all).unwrap();
-    assert_eq!(flow.kept(&player.world().streams()).len(), 1);
+    assert_eq!(flow.removed_at_origin(&player.world().streams()).len(), 1);
 }
 
 #[test]

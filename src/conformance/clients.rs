@@ -29,14 +29,14 @@ pub(super) struct Conn {
 }
 
 /// A world with the connections of a case.
-pub(super) struct Talk {
+pub(super) struct Clients {
     pub(super) world: World,
     pub(super) conns: BTreeMap<String, Conn>,
     pub(super) subs: BTreeMap<String, Sub>,
     pub(super) counter: u64,
 }
 
-impl Talk {
+impl Clients {
     pub(super) fn with(world: World) -> Self {
         Self { world, conns: BTreeMap::new(), subs: BTreeMap::new(), counter: 0 }
     }
@@ -105,13 +105,13 @@ impl Talk {
         self.pump();
     }
 
-    pub(super) fn say(&mut self, conn: &str, op: &ClientOp) -> Result<(), String> {
+    pub(super) fn send_op(&mut self, conn: &str, op: &ClientOp) -> Result<(), String> {
         let mut bytes = Vec::new();
         write_client_op(op, &mut bytes);
-        self.send(conn, bytes)
+        self.send_bytes(conn, bytes)
     }
 
-    pub(super) fn send(&mut self, conn: &str, bytes: Vec<u8>) -> Result<(), String> {
+    pub(super) fn send_bytes(&mut self, conn: &str, bytes: Vec<u8>) -> Result<(), String> {
         let client = self.conns.get(conn).ok_or("no such connection")?.client.clone();
         self.apply_input(Input::Bytes { client, bytes })
     }
@@ -120,7 +120,7 @@ impl Talk {
     pub(super) fn flush(&mut self, conn: &str) -> Result<(), String> {
         let pongs = self.conns.get(conn).ok_or("no such connection")?.pongs;
         let client = self.conns[conn].client.clone();
-        self.say(conn, &ClientOp::Ping)?;
+        self.send_op(conn, &ClientOp::Ping)?;
         let answered =
             self.wait(Span::secs(5), |run| run.conns[conn].pongs > pongs || run.is_closed(&client));
         if answered { Ok(()) } else { Err("the server does not answer a PING".into()) }
@@ -142,7 +142,7 @@ impl Talk {
         };
         let sub = Sub { conn: conn.to_owned(), sid, queue: VecDeque::new() };
         self.subs.insert(name.to_owned(), sub);
-        self.say(conn, &op)
+        self.send_op(conn, &op)
     }
 
     /// Returns the next message of these subscriptions, by the order of arrival.

@@ -14,11 +14,11 @@ pub(super) const HELLO: &[u8] =
     b"CONNECT {\"headers\":true,\"no_responders\":true}\r\nSUB in 1\r\n";
 
 #[derive(Clone)]
-pub(super) struct Talk {
+pub(super) struct RawClient {
     world: World,
 }
 
-impl Talk {
+impl RawClient {
     /// Connects to the first server of a world with one cluster.
     pub(super) fn new(topology: Topology) -> Self {
         let cluster = topology.clusters[0].name.clone();
@@ -29,19 +29,19 @@ impl Talk {
             .unwrap();
         // Gives the groups time to elect a leader.
         pass(&mut world, Span::secs(10));
-        let mut talk = Self { world };
-        talk.say(HELLO);
-        talk
+        let mut client = Self { world };
+        client.send(HELLO);
+        client
     }
 
     /// Publishes a message with a reply subject.
     pub(super) fn publish(&mut self, subject: &str, body: &[u8]) {
         let head = format!("PUB {subject} in {}\r\n", body.len());
-        self.say(&[head.as_bytes(), body, b"\r\n"].concat());
+        self.send(&[head.as_bytes(), body, b"\r\n"].concat());
     }
 
     /// Sends these bytes. If the server closes the connection, the client reconnects.
-    pub(super) fn say(&mut self, bytes: &[u8]) {
+    pub(super) fn send(&mut self, bytes: &[u8]) {
         self.apply_input(Input::Bytes { client: "c".to_owned(), bytes: bytes.to_vec() });
         pass(&mut self.world, Span::millis(20));
         let process = self.world.process("c").unwrap();
