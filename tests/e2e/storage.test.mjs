@@ -1,4 +1,4 @@
-// What the page finds in the browser's storage: left by an earlier version, damaged, or written by another tab.
+// What the page finds in storage: left by an earlier version, damaged, or written by another tab.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

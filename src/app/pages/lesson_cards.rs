@@ -56,7 +56,8 @@ pub(crate) fn LessonCards() -> impl IntoView {
             Some(Ok(entries)) => groups(entries, &store.progress.read()).into_any(),
         }}
         {move || {
-            let any = list.get().is_some_and(|list| list.is_ok()) && !store.progress.read().lessons.is_empty();
+            let any = list.get().is_some_and(|list| list.is_ok())
+                && !store.progress.read().lessons.is_empty();
             any.then(|| view! { <button type="button" class="btn ghost cards__clear" on:click=move |_| store.clear()>"Clear my progress"</button> })
         }}
     }

@@ -151,7 +151,9 @@ pub(crate) fn Console(
                                             };
                                             let marked = is_wanted(&text);
                                             let text = match kind {
-                                                LineKind::Hint => with_command_links(player, &text).into_any(),
+                                                LineKind::Hint => {
+                                                    with_command_links(player, &text).into_any()
+                                                }
                                                 _ => text.into_any(),
                                             };
                                             view! { <div class=class class:marked=marked>{text}</div> }

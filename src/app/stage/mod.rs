@@ -175,7 +175,9 @@ pub(crate) fn Stage(
                 line.set(None);
             }
             on:keydown=on_key
-            on:pointerover=move |event| player.dispatch(PlayerCommand::Hover(hit(&event).map(|(entity, _)| entity)))
+            on:pointerover=move |event| {
+                player.dispatch(PlayerCommand::Hover(hit(&event).map(|(entity, _)| entity)));
+            }
             on:pointerleave=move |_| player.dispatch(PlayerCommand::Hover(None))
             on:focusin=move |event| {
                 if let Some((entity, element)) = hit(&event) {

@@ -54,7 +54,10 @@ pub(super) fn Navigation(
     view! {
         <div class="way" class:free=move || is_free.get() class:onward=move || is_end.get()>
             {move || match (is_free.get(), is_end.get()) {
-                (true, at_end) => exploring_bar(player, at_end.then(|| next_lesson_link(following.get()))).into_any(),
+                (true, at_end) => {
+                    let next_lesson = at_end.then(|| next_lesson_link(following.get()));
+                    exploring_bar(player, next_lesson).into_any()
+                }
                 (false, true) => end_bar(player, following.get()).into_any(),
                 (false, false) => step_bar(player, lesson, playing).into_any(),
             }}

@@ -15,8 +15,8 @@ use super::{Mode, Playback};
 const SLICE: u32 = 2_000;
 /// The idle time after which nothing more is expected to happen …
 const PATIENCE: Span = Span::secs(90);
-/// … and after which the effects of a call are over. What happens later, such as the end of an ack wait or of
-/// a time to live, waits for the user.
+/// … and after which the effects of a call are over. What happens later, such as the end of an ack wait
+/// or of a time to live, waits for the user.
 const CALL_PATIENCE: Span = Span::secs(5);
 /// The shortest skipped stretch whose length is shown.
 const WORTH_TELLING: Span = Span::millis(50);
