@@ -46,7 +46,7 @@ enum Task {
         /// Run only the unit tests, the recorded cases and the rules for the code
         #[arg(long, conflicts_with = "only")]
         quick: bool,
-        /// Run only this step, or group of steps such as "lint"; may be repeated
+        /// Run only this step, or group of steps such as "clients"; may be repeated
         #[arg(long, value_name = "STEP", value_parser = steps::names())]
         only: Vec<String>,
     },

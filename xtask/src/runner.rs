@@ -143,7 +143,7 @@ mod tests {
 
     #[test]
     fn a_failure_or_a_missing_tool_stops_no_other_step() {
-        let outcomes = outcomes(&["format", "native", "versus", "lint-page"], "format");
+        let outcomes = outcomes(&["format", "native", "versus", "page"], "format");
         assert!(matches!(
             outcomes[..],
             [Outcome::Failed(_), Outcome::Passed(_), Outcome::NotRun(_), Outcome::Passed(_)]

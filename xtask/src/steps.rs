@@ -6,8 +6,8 @@ use anyhow::{Result, ensure};
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use xshell::{Shell, cmd};
 
+use crate::requirements;
 use crate::requirements::Requirement::{self, Browser, Linters, Node, Python, WasmTarget};
-use crate::requirements::{self, WASM_TARGET};
 use crate::util::{all, cargo, files_ending_in};
 use crate::{clients, conformance, page, samples, tools};
 
@@ -54,8 +54,8 @@ const STEPS: &[Step] = &[
         },
     },
     Step {
-        name: "lint-native",
-        about: "Clippy accepts all code, compiled for this machine",
+        name: "lint",
+        about: "Clippy accepts all code, that of the page too",
         lane: Lane::Engine,
         requires: &[Linters],
         run: |sh| {
@@ -137,19 +137,6 @@ const STEPS: &[Step] = &[
         run: clients::rust,
     },
     Step {
-        name: "lint-page",
-        about: "Clippy accepts the page, compiled for browsers",
-        lane: Lane::Servers,
-        requires: &[Linters, WasmTarget],
-        run: |sh| {
-            // With the profile of the published page, whose macros are compiled already.
-            cmd!(sh, "cargo clippy --locked --release --target {WASM_TARGET}")
-                .args(["--no-default-features", "--features=page", "--", "-D", "warnings"])
-                .run()?;
-            Ok(())
-        },
-    },
-    Step {
         name: "page",
         about: "Trunk builds the page for publishing",
         lane: Lane::Page,
@@ -220,7 +207,7 @@ mod tests {
 
     #[test]
     fn a_name_selects_one_step_or_a_group() {
-        assert_eq!(selected("lint"), ["lint-native", "lint-page"]);
+        assert_eq!(selected("clients"), ["clients-python", "clients-node", "clients-rust"]);
         for step in STEPS {
             assert_eq!(selected(step.name), [step.name]);
         }

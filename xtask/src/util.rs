@@ -26,7 +26,8 @@ pub(crate) fn cargo<'a>(sh: &'a Shell, subcommand: &str) -> Cmd<'a> {
 /// Builds a program of `src/bin` and returns its path. With the profile `test` or `bench` it reuses the
 /// engine that the tests or the benchmarks have compiled.
 pub(crate) fn build_binary(sh: &Shell, name: &str, profile: &str) -> Result<PathBuf> {
-    cargo(sh, "build").args(["--profile", profile, "--bin", name]).run()?;
+    // With an example, the dependencies get the features of the tests; else the engine compiles twice.
+    cargo(sh, "build").args(["--profile", profile, "--bin", name, "--example", "console"]).run()?;
     let target = root().join(sh.var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()));
     Ok(executable(&target.join(if profile == "bench" { "release" } else { "debug" }), name))
 }
