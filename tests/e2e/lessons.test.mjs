@@ -279,10 +279,15 @@ test("a lesson is the same after a reload", async () => {
   await close();
 });
 
-test("words light up what they stand for", async () => {
+test("words light up what they stand for, and keep the focus while the text grows", async () => {
   const { page, problems, close } = await open("?lesson=3-a-worker-dies");
   await page.locator(".word", { hasText: "TASKS" }).first().focus();
   await page.locator(".tape.hot").first().waitFor();
+  await page.locator(".part", { hasText: "Publish a task." }).waitFor();
+  // Not a real click, which would move the focus.
+  await page.locator("[data-press]").first().dispatchEvent("click");
+  await page.locator(".part", { hasText: "That limit is called" }).waitFor();
+  assert.equal(await page.locator(".word:focus").innerText(), "TASKS");
   assertClean(problems);
   await close();
 });

@@ -39,6 +39,10 @@ pub(super) fn Text(
         Some((view.step, view.steps.len(), title))
     });
     let count = Memo::new(move |_| lesson.get().map_or(0, |view| view.items.len()));
+    let parts = move || {
+        let step = heading.get().map(|(n, ..)| n);
+        (0..count.get()).map(move |n| (step, n))
+    };
     let here = Memo::new(move |_| lesson.get()?.here);
     let changed = Memo::new(move |_| lesson.get().is_some_and(|view| view.has_changed_world));
     let trouble = Memo::new(move |_| {
@@ -70,10 +74,8 @@ pub(super) fn Text(
                 <p class="unseen" role="status" aria-live="polite" data-testid="beat-live">
                     {move || heading.get().map(|(n, of, title)| format!("Step {} of {of}: {title}", n + 1))}
                 </p>
-                {move || {
-                    let step = heading.get().map(|(n, ..)| n);
-                    (0..count.get()).map(|n| part(player, lesson, here, step, n)).collect_view()
-                }}
+                // Keyed, so that a new part does not replace the others and take the focus with them.
+                <For each=parts key=|part| *part children=move |(step, n)| part(player, lesson, here, step, n)/>
                 {move || {
                     let all = trouble.get().into_iter();
                     all.map(|why| view! { <p class="trouble">{why}</p> }).collect_view()
