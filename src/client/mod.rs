@@ -33,7 +33,7 @@ mod unanswered;
 mod upload;
 mod wire;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use crate::kernel::{ConnId, Digest, EventId, Fold, Host, ProcId, Span, Time};
@@ -124,6 +124,10 @@ pub struct ClientConfig {
 pub struct Client {
     connection: Connection,
     ops: BTreeMap<OpId, OpRecord>,
+    /// The operations that are still to end by themselves. A world asks for them after every step.
+    pending: BTreeSet<OpId>,
+    /// The operations in `ops` that its program started, or that are steps of others.
+    internal: BTreeSet<OpId>,
     next_op: u64,
     /// Ended steps of calls that their scripts have not handled yet.
     parts: VecDeque<(EventId, scripts::Part)>,
@@ -198,6 +202,8 @@ impl Client {
         Self {
             connection: Connection::new(Arc::new(config)),
             ops: BTreeMap::new(),
+            pending: BTreeSet::new(),
+            internal: BTreeSet::new(),
             next_op: 1,
             parts: VecDeque::new(),
             buckets: BTreeMap::new(),
@@ -237,7 +243,7 @@ impl Client {
     }
     /// Returns the number of operations that are still to end by themselves.
     pub fn open_ops(&self) -> usize {
-        self.ops.values().filter(|op| op.outcome.is_none() && !op.runs_until_cancelled()).count()
+        self.pending.len()
     }
     /// Returns its open subscriptions: operation and pattern.
     pub fn subscriptions(&self) -> impl Iterator<Item = (OpId, &str)> {
@@ -273,6 +279,7 @@ impl Client {
         self.events.clear();
         self.parts.clear();
         self.buckets.clear();
+        self.pending.clear();
         if let Some(program) = &mut self.program {
             program.crash();
         }
@@ -306,19 +313,34 @@ impl Client {
         self.drain_events(cx);
     }
 
-    fn forget_old_ops(&mut self) {
-        let over = |(_, op): &(&OpId, &OpRecord)| op.outcome.is_some();
-        let by_itself = |(_, op): &(&OpId, &OpRecord)| op.own || op.part_of.is_some();
-        if self.ops.iter().filter(by_itself).count() > OWN_OPS_KEPT
-            && let Some((&old, _)) = self.ops.iter().filter(by_itself).find(over)
+    /// Adds an operation, and forgets the oldest ended ones if there are too many.
+    fn add_op(&mut self, id: OpId, op: OpRecord) {
+        if !op.runs_until_cancelled() {
+            self.pending.insert(id);
+        }
+        if op.own || op.part_of.is_some() {
+            self.internal.insert(id);
+        }
+        self.ops.insert(id, op);
+        if self.internal.len() > OWN_OPS_KEPT
+            && let Some(&old) = self.internal.iter().find(|id| self.has_ended(**id))
         {
-            self.ops.remove(&old);
+            self.forget_op(old);
         }
         if self.ops.len() > OPS_KEPT
-            && let Some((&old, _)) = self.ops.iter().find(over)
+            && let Some(&old) = self.ops.keys().find(|id| self.has_ended(**id))
         {
-            self.ops.remove(&old);
+            self.forget_op(old);
         }
+    }
+
+    fn has_ended(&self, id: OpId) -> bool {
+        self.op(id).is_some_and(|op| op.outcome.is_some())
+    }
+
+    fn forget_op(&mut self, id: OpId) {
+        self.ops.remove(&id);
+        self.internal.remove(&id);
     }
 }
 

@@ -55,8 +55,7 @@ impl Client {
             progress: Progress::default(),
             states: States::default(),
         };
-        self.ops.insert(op, record);
-        self.forget_old_ops();
+        self.add_op(op, record);
         let note = cx.note(Note::OpStarted { op, call: Arc::clone(&call) });
         let before = cx.because(note);
         match check(&call) {
@@ -277,6 +276,7 @@ impl Client {
         }
         let outcome = Arc::new(outcome);
         record.outcome = Some(Arc::clone(&outcome));
+        self.pending.remove(&op);
         let (own, part_of, progress) = (record.own, record.part_of, &mut record.progress);
         progress.reply = None;
         progress.awaited = Vec::new();

@@ -247,9 +247,10 @@ impl Client {
 
     /// Ends the open steps of a call that has ended.
     pub(super) fn end_parts(&mut self, cx: &mut Context<'_>, whole: OpId) {
-        let is_part =
-            |(_, op): &(&OpId, &OpRecord)| op.part_of == Some(whole) && op.outcome.is_none();
-        while let Some(part) = self.ops.iter().find(is_part).map(|(id, _)| *id) {
+        let is_open_part = |op: &OpRecord| op.part_of == Some(whole) && op.outcome.is_none();
+        while let Some(&part) =
+            self.internal.iter().find(|id| self.op(**id).is_some_and(is_open_part))
+        {
             self.cancel(cx, part);
         }
     }
