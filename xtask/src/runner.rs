@@ -131,10 +131,10 @@ mod tests {
     use super::*;
     use crate::steps::select;
 
-    /// Runs the named steps, of which one fails, on a machine without Python.
+    /// Runs the named steps, of which one fails, on a machine without linters.
     fn outcomes(names: &[&str], failing: &str) -> Vec<Outcome> {
         let names: Vec<String> = names.iter().map(|name| name.to_string()).collect();
-        let unmet = BTreeMap::from([(Requirement::Python, anyhow!("no Python"))]);
+        let unmet = BTreeMap::from([(Requirement::Linters, anyhow!("no Clippy"))]);
         let execute =
             |step: &Step| if step.name == failing { Err(anyhow!("broken")) } else { Ok(()) };
         let outcomes = run_lane(select(&names).into_iter(), &unmet, execute);
@@ -143,10 +143,10 @@ mod tests {
 
     #[test]
     fn a_failure_or_a_missing_tool_stops_no_other_step() {
-        let outcomes = outcomes(&["format", "native", "versus", "page"], "format");
+        let outcomes = outcomes(&["lint", "native", "xtask"], "native");
         assert!(matches!(
             outcomes[..],
-            [Outcome::Failed(_), Outcome::Passed(_), Outcome::NotRun(_), Outcome::Passed(_)]
+            [Outcome::NotRun(_), Outcome::Failed(_), Outcome::Passed(_)]
         ));
     }
 
