@@ -1,4 +1,4 @@
-//! What a server does when the meta group's list of streams and consumers changes.
+//! Applies changes of the meta group's list of streams and consumers to a server.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What a server does when it begins or ceases to lead a stream or consumer, and the chores of a leader.
+//! Handles gaining and losing the leadership of a stream or consumer, and a leader's duties.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Whether anybody uses a consumer, and when it may be deleted for lack of that.
+//! Tracks the use of a consumer, so that an inactive one can be deleted.
 
 use crate::kernel::{Span, Time};
 

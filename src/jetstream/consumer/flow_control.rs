@@ -25,7 +25,7 @@ struct Request {
     response: Response,
 }
 
-/// What a response to the open request is worth.
+/// The effect of a response to the open request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Response {
     /// It opens the window, and may acknowledge deliveries.

@@ -35,7 +35,7 @@ pub(super) struct Backlog {
     pub(super) ack_pending: i64,
 }
 
-/// Whether a request may have the next message.
+/// A request's eligibility for the next message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Eligibility {
     Eligible,

@@ -1,4 +1,4 @@
-//! What a consumer's leader does differently in a group: outputs wait until their deliveries are committed,
+//! Replication on a consumer's leader: outputs wait until their deliveries are committed,
 //! and the other replicas learn which pull requests wait.
 
 use std::collections::VecDeque;
@@ -8,7 +8,7 @@ use crate::nats::Subject;
 use super::command::ConsumerCommand;
 use super::output::Output;
 
-/// Whether commands go through a group's log, and the outputs that wait for them.
+/// The replication mode of commands, and the outputs that wait for their commit.
 #[derive(Debug, Clone)]
 pub(super) struct Replication {
     is_on: bool,

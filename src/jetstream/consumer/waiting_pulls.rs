@@ -205,7 +205,7 @@ impl WaitingPulls {
     }
 }
 
-/// Returns whether a waiting request ended. Answers it, unless nobody would get the answer.
+/// Returns whether a waiting request ended. Answers it, unless its reply subject has no subscriber.
 fn has_ended(
     cx: &mut ConsumerContext<'_>,
     replication: &mut Replication,

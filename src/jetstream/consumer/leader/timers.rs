@@ -92,7 +92,7 @@ impl Leader<'_, '_> {
         state.acks.end_check(after(now, wait.max(1)), state.cursor.delivered());
     }
 
-    /// Reports a consumer that nobody uses as inactive.
+    /// Reports an unused consumer as inactive.
     fn check_inactive(&mut self) {
         let Some(threshold) = self.settings.threshold else { return };
         if self.state.activity.is_bound() {
