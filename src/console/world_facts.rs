@@ -334,7 +334,5 @@ fn ended(world: &World, process: ProcId, op: u64, started: Time) -> Time {
 
 /// Returns the time when a process was last started.
 fn started(world: &World, process: ProcId) -> Time {
-    let is_start = |kind: &EventKind| matches!(kind, EventKind::Started);
-    let start = world.sim().trace().iter().rev().find(|e| e.place == process && is_start(&e.kind));
-    start.map_or(Time::ZERO, |event| event.at)
+    world.sim().slots().get(process.0 as usize).map_or(Time::ZERO, |slot| slot.started)
 }

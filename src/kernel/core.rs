@@ -131,23 +131,23 @@ impl<P: ProcessTypes> Core<P> {
 
     /// Records every frame in flight on a connection as lost.
     pub(super) fn drop_in_flight(&mut self, id: ConnId, cause: EventId, why: DropReason) {
-        let mut packets: Vec<Packet<P>> = Vec::new();
+        // Each packet with its sender.
+        let mut packets: Vec<(ProcId, Packet<P>)> = Vec::new();
         let due =
             self.queue.extract(|due| matches!(due, QueueEntry::Packet { conn, .. } if *conn == id));
         for due in due {
-            if let QueueEntry::Packet { packet, .. } = due {
-                packets.push(packet);
+            if let QueueEntry::Packet { from, packet, .. } = due {
+                packets.push((from, packet));
             }
         }
-        if let Some(conn) = self.net.conns.get_mut(&id) {
-            packets.extend(conn.held.iter_mut().flat_map(std::mem::take));
+        let Some(conn) = self.net.conns.get_mut(&id) else { return };
+        let ends = conn.ends;
+        for (from, held) in ends.into_iter().zip(&mut conn.held) {
+            packets.extend(std::mem::take(held).into_iter().map(|packet| (from, packet)));
         }
-        for packet in packets {
+        for (from, packet) in packets {
             let Packet::Frame { sent, .. } = packet else { continue };
-            let to = match self.trace.get(sent).map(|event| &event.kind) {
-                Some(EventKind::Sent { to, .. }) => *to,
-                _ => continue,
-            };
+            let to = ends[usize::from(ends[0] == from)];
             self.record(to, Some(cause), EventKind::Dropped { sent, reason: why });
         }
     }

@@ -25,7 +25,7 @@ mod trace;
 
 pub use context::{Context, Host, Process};
 pub use digest::{Digest, Fold};
-pub use history::{Branch, BranchId, History, LoggedInput, Machine};
+pub use history::{Branch, BranchId, History, LoggedInput, Machine, Replay};
 pub use id::{ConnId, EventId, Port, ProcId, TimerId};
 pub use net::{Conn, Link, LinkSpec};
 pub use process::{CloseReason, Loss, OneShotFault, ProcState, ProcessTypes, Stimulus};

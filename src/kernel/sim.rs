@@ -21,6 +21,8 @@ pub struct Slot<P: Process> {
     pub name: Arc<str>,
     /// Its state.
     pub state: ProcState,
+    /// The time at which it was last started.
+    pub started: Time,
     pub(super) process: Arc<P>,
     pub(super) rng: Rng,
     pub(super) timers: BTreeSet<TimerId>,
@@ -57,6 +59,7 @@ impl<P: Process> Sim<P> {
         self.slots.push(Slot {
             name: name.into(),
             state: ProcState::Down,
+            started: Time::ZERO,
             process: Arc::new(process),
             rng: self.seed.fork(name),
             timers: BTreeSet::new(),
@@ -80,6 +83,13 @@ impl<P: Process> Sim<P> {
     /// Returns all events so far.
     pub fn trace(&self) -> &Trace<P> {
         &self.core.trace
+    }
+
+    /// Lets the trace forget the events before the previous call. It keeps the sending of each frame that is
+    /// still in flight, and what came after.
+    pub fn forget(&mut self) {
+        let oldest = self.in_flight().into_iter().map(|(sent, _)| sent).min();
+        self.core.trace.forget(oldest);
     }
 
     /// Returns all processes, in the order of their numbers.
@@ -352,6 +362,7 @@ impl<P: Process> Sim<P> {
             return None;
         }
         slot.state = ProcState::Up;
+        slot.started = self.core.now;
         slot.boot = None;
         let event = self.core.record(process, cause, EventKind::Started);
         let mut cx = Context::new(&mut self.core, process, &mut slot.rng, &mut slot.timers, event);

@@ -1,7 +1,7 @@
 //! The trace: everything that happens, in order, each event with its time, place and cause.
 //!
-//! It is append-only. Cloning it is cheap whatever its length: full chunks are shared, only the
-//! last, unfinished one is copied.
+//! It is append-only, but can forget its oldest events. Cloning it is cheap whatever its length: full chunks
+//! are shared, only the last, unfinished one is copied.
 
 use std::sync::Arc;
 
@@ -169,6 +169,8 @@ pub struct Trace<P: ProcessTypes> {
     /// The number of events dropped at the front; always a multiple of [`CHUNK`].
     forgotten: u64,
     keep: Option<usize>,
+    /// The number of events at the last call of [`Self::forget`].
+    mark: u64,
     digest: Digest,
     /// The time of the last event, and the number of the first event of that time.
     moment: (Time, u64),
@@ -184,6 +186,7 @@ impl<P: ProcessTypes> Trace<P> {
             tail: Vec::with_capacity(CHUNK),
             forgotten: 0,
             keep,
+            mark: 0,
             digest: Digest::new(seed),
             moment: (Time::ZERO, 0),
             endless: None,
@@ -242,6 +245,17 @@ impl<P: ProcessTypes> Trace<P> {
     /// Takes the event at which an endless loop was found at this moment, if there is one.
     pub(super) fn take_endless(&mut self) -> Option<(ProcId, EventId)> {
         self.endless.take()
+    }
+
+    /// Forgets the events before the previous call, as far as they are before `needed`.
+    pub(super) fn forget(&mut self, needed: Option<EventId>) {
+        let len = self.len();
+        // The search for endless loops reads the events of this moment.
+        let end = std::mem::replace(&mut self.mark, len).min(self.moment.1);
+        let end = needed.map_or(end, |needed| end.min(needed.0));
+        let chunks = (end.saturating_sub(self.forgotten) / CHUNK as u64) as usize;
+        self.full = Arc::new(self.full[chunks..].to_vec());
+        self.forgotten += (chunks * CHUNK) as u64;
     }
 
     pub(super) fn push(

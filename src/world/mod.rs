@@ -231,6 +231,9 @@ impl Machine for World {
             self.sim.nothing();
         }
     }
+    fn forget(&mut self) {
+        self.sim.forget();
+    }
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The space-time diagram: lanes, arrows and marks around the current moment.
 //!
-//! It reads the trace at the end of the branch, so that events after the current moment are there as well,
+//! It reads the trace of a later world of the branch, so that events after the current moment are there as well,
 //! and draws only what is in the window.
 
 pub mod axis;
@@ -42,7 +42,7 @@ const SAME: f64 = 3.0;
 pub struct DiagramInput<'a> {
     /// The world at the current moment.
     pub world: &'a World,
-    /// The world at the end of the branch.
+    /// The furthest world of the branch that knows the events around the current moment.
     pub head: &'a World,
     /// The visible events of the branch.
     pub step_index: &'a StepIndex,
@@ -81,8 +81,8 @@ pub fn build(input: DiagramInput<'_>) -> Diagram {
     let ticks = ticks(&axis, axis.x(input.world.now()));
     let left_out = more_arrows + more_marks;
     let truncated = match (left_out, truncated) {
-        (0, 0) => None,
-        (0, n) => Some(format!("Not shown: {}", count(n as u64, "earlier event"))),
+        (0, false) => None,
+        (0, true) => Some("Earlier events are not shown".to_owned()),
         (n, _) => Some(format!(
             "Not drawn: {}. Hide some kinds of messages to see more",
             count(n as u64, "event")
@@ -112,14 +112,15 @@ pub fn build(input: DiagramInput<'_>) -> Diagram {
     }
 }
 
-/// Returns the visible events around the cursor, and the number before them.
-fn window<'a>(input: DiagramInput<'a>) -> (&'a [VisibleEvent], usize) {
+/// Returns the visible events around the cursor, and whether there were earlier ones.
+fn window<'a>(input: DiagramInput<'a>) -> (&'a [VisibleEvent], bool) {
     let items = input.step_index.items();
     let here = EventId(input.world.sim().trace().len());
     let cursor = items.partition_point(|item| item.event < here);
-    let from = cursor.saturating_sub(BEFORE);
-    let to = (cursor + AFTER).min(items.len());
-    (items.get(from..to).unwrap_or_default(), from)
+    let trace = input.head.sim().trace();
+    let from = cursor.saturating_sub(BEFORE).max(input.step_index.seen(trace.first().0));
+    let to = (cursor + AFTER).min(input.step_index.seen(trace.len()));
+    (items.get(from..to).unwrap_or_default(), from > 0 || trace.first().0 > 0)
 }
 
 fn axis(input: DiagramInput<'_>, items: &[VisibleEvent], x0: f64, width: f64) -> Axis {

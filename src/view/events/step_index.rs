@@ -1,12 +1,12 @@
-//! The index of the steps of a branch, and the visible events between them. It grows with the branch; looking
-//! at the past only reads it.
+//! The index of the steps of a branch, and the visible events between them. It is complete for the stretch
+//! that history remembers; of the rest, it keeps only the milestones, inputs and faults.
 //!
 //! A position of history is one thing the engine did; most are of no interest (heartbeats). A *hop* is a
 //! position at which something visible happened: the arrival of a frame, a fault, an input. Some hops are
 //! *milestones*: the steps that matter.
 
 use crate::kernel::{EventId, EventKind, ProcId, Time};
-use crate::world::{Event, World};
+use crate::world::{Event, History, World};
 
 use super::filter::{Appearance, Filter};
 use super::milestone::is_milestone;
@@ -31,6 +31,13 @@ pub struct Hop {
     pub fault: bool,
     /// True if it is a milestone: see [`super::milestone`].
     pub milestone: bool,
+}
+
+impl Hop {
+    /// Returns whether it is kept when the stretch around it is forgotten.
+    const fn is_lasting(&self) -> bool {
+        self.milestone || self.input || self.fault
+    }
 }
 
 /// A visible event in the diagram.
@@ -60,7 +67,10 @@ pub struct LifecycleEvent {
 /// The index of a branch.
 #[derive(Debug, Clone)]
 pub struct StepIndex {
+    /// The position at which the remembered stretch begins.
     start: u64,
+    /// The furthest position that was ever recorded.
+    end: u64,
     /// The number of events at each position from `start` on.
     events: Vec<u64>,
     hops: Vec<Hop>,
@@ -75,6 +85,7 @@ impl StepIndex {
     pub fn new(world: &World) -> Self {
         Self {
             start: world.position(),
+            end: world.position(),
             events: vec![world.sim().trace().len()],
             hops: Vec::new(),
             items: Vec::new(),
@@ -96,8 +107,11 @@ impl StepIndex {
         // that happened belongs to the last one.
         self.events.resize(place, before);
         self.events.push(now);
-        if is_milestone(world, EventId(before), EventId(now), scripted) {
-            self.milestones.push(world.position());
+        if world.position() > self.end {
+            self.end = world.position();
+            if is_milestone(world, EventId(before), EventId(now), scripted) {
+                self.milestones.push(world.position());
+            }
         }
         self.index_events(world, filter, world.position(), before, now)
     }
@@ -105,7 +119,7 @@ impl StepIndex {
     /// Returns the events at the newest position, visible or not; none if there were none.
     pub fn newest(&self, world: &World) -> Option<Hop> {
         let &[.., before, now] = self.events.as_slice() else { return None };
-        let is_newest = self.start + self.events.len() as u64 - 1 == world.position();
+        let is_newest = self.remembered_end() == world.position();
         (is_newest && before < now).then(|| Hop {
             position: world.position(),
             at: world.now(),
@@ -118,26 +132,31 @@ impl StepIndex {
         })
     }
 
-    /// Rebuilds the index with another filter. `head` is the end of the branch.
-    pub fn refilter(&mut self, head: &World, filter: &Filter) {
-        self.hops.clear();
+    /// Rebuilds the remembered stretch with another filter. The index is that of the current branch.
+    pub fn refilter(&mut self, history: &History, filter: &Filter) {
+        // The last few positions may lie beyond the last keyframe.
+        let known = history.ahead_of(self.remembered_end()).position().saturating_sub(self.start);
+        self.events.truncate(usize::try_from(known + 1).unwrap_or(usize::MAX));
+        let later = self.hops.split_off(self.hops_until(self.remembered_end()));
+        self.hops.truncate(self.hops_until(self.start));
         self.items.clear();
-        self.lifecycle.clear();
         let events = std::mem::take(&mut self.events);
-        for (place, pair) in events.windows(2).enumerate() {
+        for (position, pair) in (self.start + 1..).zip(events.windows(2)) {
             if let &[before, now] = pair
                 && before < now
             {
-                self.index_events(head, filter, self.start + place as u64 + 1, before, now);
+                self.index_events(history.ahead_of(position), filter, position, before, now);
             }
         }
         self.events = events;
+        self.hops.extend(later.into_iter().filter(Hop::is_lasting));
     }
 
     /// Returns the index of a branch that leaves this one at a position.
     pub fn fork(&self, position: u64) -> Self {
         let mut fork = self.clone();
         let known = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
+        fork.end = self.end.min(position);
         fork.events.truncate(known.saturating_add(1));
         let end = EventId(fork.events.last().copied().unwrap_or(0));
         fork.milestones.truncate(self.milestones.partition_point(|at| *at <= position));
@@ -145,6 +164,31 @@ impl StepIndex {
         fork.lifecycle.truncate(self.lifecycle.partition_point(|life| life.event < end));
         fork.items.truncate(self.items.partition_point(|item| item.event < end));
         fork
+    }
+
+    /// Forgets the details up to a position.
+    pub fn forget_until(&mut self, position: u64) {
+        let count = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
+        let count = count.min(self.events.len() - 1);
+        if count > 0 {
+            self.start += count as u64;
+            self.events = self.events.split_off(count);
+            self.items = self.items.split_off(self.seen(self.events[0]));
+            self.hops.retain(|hop| hop.position > self.start || hop.is_lasting());
+        }
+    }
+
+    /// Returns an index for recording a stretch of this branch again, from this world on.
+    pub fn restart(&self, world: &World) -> Self {
+        Self { end: self.end, milestones: self.milestones.clone(), ..Self::new(world) }
+    }
+
+    /// Makes a stretch that was recorded again (see [`Self::restart`]) the remembered one.
+    pub fn restore(&mut self, stretch: Self) {
+        let (start, end) = (stretch.start, stretch.remembered_end());
+        self.hops.retain(Hop::is_lasting);
+        self.hops.splice(self.hops_until(start)..self.hops_until(end), stretch.hops);
+        (self.start, self.events, self.items) = (start, stretch.events, stretch.items);
     }
 
     /// Returns the hops, in order.
@@ -172,9 +216,14 @@ impl StepIndex {
         &self.lifecycle
     }
 
-    /// Returns the position just after an event.
+    /// Returns the position just after an event of the remembered stretch.
     pub fn position_of(&self, event: EventId) -> u64 {
         self.start + self.events.partition_point(|&events| events <= event.0) as u64
+    }
+
+    /// Returns the position at which the remembered stretch ends.
+    const fn remembered_end(&self) -> u64 {
+        self.start + self.events.len() as u64 - 1
     }
 
     /// Records the events of a position.
@@ -202,6 +251,7 @@ impl StepIndex {
         let (mut class, mut input, mut fault) = (None::<Class>, false, false);
         for event in trace.since(EventId(before)).take_while(|event| event.id.0 < now) {
             if let EventKind::Crashed { .. } | EventKind::Removed | EventKind::Started = event.kind
+                && self.lifecycle.last().is_none_or(|last| last.event < event.id)
             {
                 let up = matches!(event.kind, EventKind::Started);
                 let (event, process, at) = (event.id, event.place, event.at);
@@ -224,7 +274,8 @@ impl StepIndex {
             }
         }
         let hop = Hop { class, input, fault, ..hop? };
-        self.hops.push(hop);
+        // In a stretch that is recorded again, it may be known already, and others follow.
+        self.hops.splice(self.hops_until(position - 1)..self.hops_until(position), [hop]);
         Some(hop)
     }
 }

@@ -116,9 +116,7 @@ impl Player {
             PlayerCommand::SeekPosition(position) => playback.seek(position),
             PlayerCommand::SeekTime(at) => playback.seek_time(at),
             PlayerCommand::SeekFraction(fraction) => playback.seek_fraction(fraction),
-            PlayerCommand::SeekEvent(event) => {
-                playback.seek(playback.timeline().index().position_of(event));
-            }
+            PlayerCommand::SeekEvent(event) => playback.seek_event(event),
             PlayerCommand::First => playback.seek(0),
             PlayerCommand::Last => playback.seek(u64::MAX),
             PlayerCommand::SetPace(pace) => playback.set_pace(pace),
@@ -167,6 +165,7 @@ impl Player {
             Mode::Paused => self.continue_restore(),
             Mode::Play | Mode::Hop => self.playback.continue_playing(ms, self.view.slots()),
             Mode::Run(run) => self.playback.continue_run(run),
+            Mode::Recompute => self.playback.continue_jump(),
             Mode::Lookahead => self.continue_lookahead(),
             Mode::Highlights(_) => self.continue_highlights(ms),
         }

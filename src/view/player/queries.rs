@@ -40,7 +40,8 @@ impl Player {
     pub fn caption_at(&self, position: u64) -> Option<String> {
         let timeline = self.playback.timeline();
         let hop = timeline.hops().iter().find(|hop| hop.position == position)?;
-        Some(caption::hop(Names::new(timeline.history().head()), hop).text())
+        let names = Names::new(timeline.history().ahead_of(position));
+        names.event(hop.first).map(|_| caption::hop(names, hop).text())
     }
 
     /// Returns the newest stream of this name.

@@ -1,5 +1,7 @@
 //! The timeline: all branches of history, each with its hops, console and highlights, and the cursor.
 
+mod recompute;
+
 use std::sync::Arc;
 
 use crate::client::object::File;
@@ -12,6 +14,8 @@ use crate::world::{History, Input, KEYFRAME_INTERVAL, Role, World};
 
 use super::highlights::{Cursor, Highlights};
 
+pub(super) use recompute::{Destination, Recompute};
+
 /// The console's default client, for lines that name no other.
 const CONSOLE: &str = "cli";
 
@@ -19,6 +23,8 @@ const CONSOLE: &str = "cli";
 #[derive(Debug, Clone)]
 struct BranchState {
     index: StepIndex,
+    /// The version of the filter with which the index was made, if it is known.
+    filtered: Option<u64>,
     console: Session,
     highlights: Vec<Highlights>,
 }
@@ -26,7 +32,7 @@ struct BranchState {
 impl BranchState {
     /// Creates the state of a branch with these hops and an empty console.
     fn new(index: StepIndex) -> Self {
-        Self { index, console: Session::new(CONSOLE), highlights: Vec::new() }
+        Self { index, filtered: None, console: Session::new(CONSOLE), highlights: Vec::new() }
     }
 
     /// Returns the state of a branch that leaves this one at a position.
@@ -55,11 +61,16 @@ pub(crate) struct Timeline {
 /// Reading.
 impl Timeline {
     pub(super) fn new(world: World) -> Self {
+        Self::with_interval(world, KEYFRAME_INTERVAL)
+    }
+
+    /// Creates a timeline with a keyframe every `interval` positions. The fewer, the sooner it forgets.
+    pub(super) fn with_interval(world: World, interval: u64) -> Self {
         Self {
             branches: vec![BranchState::new(StepIndex::new(&world))],
             filter: Filter::for_clusters(world.topology().clusters.len()),
             filter_version: 0,
-            history: History::new(world, KEYFRAME_INTERVAL),
+            history: History::new(world, interval),
             talk: None,
         }
     }
@@ -186,23 +197,31 @@ impl Timeline {
 
     /// Goes to a position, at most to the end of the branch.
     pub(super) fn seek(&mut self, position: u64) {
+        self.recompute_now(self.branch(), Destination::Position(position));
         self.history.seek(position);
     }
 
     /// Goes to the last moment at or before a time.
     pub(super) fn seek_time(&mut self, at: Time) {
+        self.recompute_now(self.branch(), Destination::Time(at));
         self.history.seek_time(at);
     }
 
     /// Goes to a moment of this branch.
     pub(super) fn go_to(&mut self, cursor: Cursor) {
-        self.history.seek(cursor.position);
+        self.seek(cursor.position);
         self.history.idle_until(cursor.at);
     }
 
     /// Switches to another branch, at the same position if it has one.
     pub(super) fn switch(&mut self, branch: BranchId) {
-        self.history.switch(branch);
+        self.switch_at(branch, self.world().position());
+    }
+
+    /// Switches to a position of another branch, at most to its end.
+    pub(super) fn switch_at(&mut self, branch: BranchId, position: u64) {
+        self.recompute_now(branch, Destination::Position(position));
+        self.history.switch_at(branch, position);
         self.refilter();
     }
 
@@ -295,19 +314,31 @@ impl Timeline {
     fn copy_state(&mut self, before: BranchId, position: u64) {
         if self.branch() != before {
             self.branches.push(self.branches[before.0].fork(position));
+            self.forget();
         }
     }
 
     /// Records the cursor's position in the index of its branch.
     fn record(&mut self) -> Option<Hop> {
         let index = &mut self.branches[self.history.current().0].index;
+        index.forget_until(self.history.known_from(self.history.current()).unwrap_or(0));
         index.record(self.history.cursor(), &self.filter, self.talk.is_some())
     }
 
-    /// Rebuilds the current branch's index: the filter may have changed since it was made.
+    /// Rebuilds the current branch's index if the filter has changed since it was made.
     fn refilter(&mut self) {
-        let index = &mut self.branches[self.history.current().0].index;
-        index.refilter(self.history.head(), &self.filter);
+        self.forget();
+        let state = &mut self.branches[self.history.current().0];
+        if state.filtered.replace(self.filter_version) != Some(self.filter_version) {
+            state.index.refilter(&self.history, &self.filter);
+        }
+    }
+
+    /// Lets the indexes of all branches forget what history has forgotten.
+    fn forget(&mut self) {
+        for (branch, state) in self.branches.iter_mut().enumerate() {
+            state.index.forget_until(self.history.known_from(BranchId(branch)).unwrap_or(u64::MAX));
+        }
     }
 }
 

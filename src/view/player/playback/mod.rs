@@ -9,6 +9,7 @@ mod folded;
 mod highlights;
 mod lesson;
 mod play;
+mod recompute;
 mod run;
 mod seek;
 mod until;
@@ -34,6 +35,7 @@ use super::lesson_runner::LessonRunner;
 use super::timeline::Timeline;
 use clock::Clock;
 use feedback::Feedback;
+use recompute::Jump;
 use run::Run;
 use seek::UndoEntry;
 use until::AwaitedCondition;
@@ -56,6 +58,8 @@ pub(crate) enum Mode {
     Hop,
     /// Running as fast as possible.
     Run(Run),
+    /// Computing a forgotten stretch again, to jump there.
+    Recompute,
     /// Recording moments for a lookahead.
     Lookahead,
     /// Showing the highlights of the current branch that have this index.
@@ -83,13 +87,19 @@ pub(crate) struct Playback {
     wake_at: Option<Time>,
     /// The moments for the next highlights, during a lookahead.
     recording: Option<Vec<Moment>>,
+    /// The jump that waits for a forgotten stretch.
+    jump: Option<Box<Jump>>,
     undo: Vec<UndoEntry>,
 }
 
 impl Playback {
     pub(super) fn new(world: World) -> Self {
+        Self::with_timeline(Timeline::new(world))
+    }
+
+    pub(super) fn with_timeline(timeline: Timeline) -> Self {
         Self {
-            timeline: Timeline::new(world),
+            timeline,
             lesson: LessonRunner::default(),
             clock: Clock::default(),
             feedback: Feedback::new(),
@@ -101,6 +111,7 @@ impl Playback {
             awaited: None,
             wake_at: None,
             recording: None,
+            jump: None,
             undo: Vec::new(),
         }
     }

@@ -49,6 +49,7 @@ impl Playback {
 
     pub(crate) fn pause(&mut self) {
         self.mode = Mode::Paused;
+        self.jump = None;
         self.last_action = None;
         self.clock.dwell_ms = 0.0;
     }

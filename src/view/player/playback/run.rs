@@ -148,7 +148,7 @@ impl Playback {
 
     /// Returns whether an operation ends with this hop.
     fn ends_an_operation(&self, hop: Hop) -> bool {
-        let trace = self.timeline.history().head().sim().trace();
+        let trace = self.timeline.history().ahead_of(hop.position).sim().trace();
         let mut events = trace.since(hop.first).take_while(|event| event.id < hop.end);
         events.any(|event| {
             matches!(&event.kind, EventKind::Note(Note::Client(ClientNote::OpEnded { .. })))

@@ -1,9 +1,10 @@
 //! Jumps of the cursor: to hops, milestones, positions and times, to other branches, and back by undo.
 
-use crate::kernel::{BranchId, LoggedInput, Span, Time};
+use crate::kernel::{BranchId, EventId, LoggedInput, Span, Time};
 use crate::view::events::step_index::Hop;
 use crate::view::player::highlights::Cursor;
 use crate::view::player::lesson_runner::ActiveLesson;
+use crate::view::player::timeline::Destination;
 use crate::world::Input;
 
 use super::run::Goal;
@@ -103,6 +104,9 @@ impl Playback {
         let history = self.timeline.history();
         let (start, end) = (history.start_position(), history.end_position());
         let position = position.clamp(start, end);
+        if self.jumps_later(self.timeline.branch(), Destination::Position(position), None) {
+            return;
+        }
         if self.timeline.world().position() == position {
             // Time may have passed since then; going elsewhere and back undoes that.
             if position > start {
@@ -123,6 +127,9 @@ impl Playback {
 
     /// Goes to a time of this branch; runs there if it has not been reached yet.
     pub(crate) fn seek_time(&mut self, at: Time) {
+        if self.jumps_later(self.timeline.branch(), Destination::Time(at), None) {
+            return;
+        }
         let end = self.timeline.history().head().now();
         if at > end {
             self.pause();
@@ -131,6 +138,13 @@ impl Playback {
         }
         self.timeline.seek_time(at);
         self.after_seek();
+    }
+
+    /// Goes to the position just after an event of this branch.
+    pub(crate) fn seek_event(&mut self, event: EventId) {
+        if !self.jumps_later(self.timeline.branch(), Destination::Event(event), None) {
+            self.seek(self.timeline.index().position_of(event));
+        }
     }
 
     /// Goes to a place on the scrubber, 0 to 1.
@@ -157,8 +171,11 @@ impl Playback {
     pub(crate) fn switch_branch(&mut self, branch: BranchId) {
         if branch != self.timeline.branch() && branch.0 < self.timeline.history().branches().len() {
             self.push_undo();
-            self.timeline.switch(branch);
-            self.after_seek();
+            let here = Destination::Position(self.timeline.world().position());
+            if !self.jumps_later(branch, here, None) {
+                self.timeline.switch(branch);
+                self.after_seek();
+            }
         }
     }
 
@@ -168,9 +185,12 @@ impl Playback {
         if let Some(lesson) = entry.lesson {
             self.lesson.restore(lesson);
         }
-        self.timeline.switch(entry.branch);
-        self.seek(entry.cursor.position);
-        self.timeline.idle_until(entry.cursor.at);
+        let UndoEntry { branch, cursor, .. } = entry;
+        if !self.jumps_later(branch, Destination::Position(cursor.position), Some(cursor.at)) {
+            self.timeline.switch_at(branch, cursor.position);
+            self.seek(cursor.position);
+            self.timeline.idle_until(cursor.at);
+        }
     }
 
     pub(crate) fn clear_undo(&mut self) {

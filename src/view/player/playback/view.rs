@@ -20,7 +20,10 @@ impl Playback {
         let hop = timeline.hop_number();
         PlaybackView {
             playing: matches!(self.mode, Mode::Play | Mode::Hop | Mode::Highlights(_)),
-            busy: if let Mode::Run(run) = self.mode { Some(run.progress(world)) } else { None },
+            busy: match self.mode {
+                Mode::Run(run) => Some(run.progress(world)),
+                _ => self.jump_progress(),
+            },
             clock,
             clock_rest,
             now: world.now(),

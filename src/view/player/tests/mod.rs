@@ -3,6 +3,7 @@
 mod apps;
 mod labels;
 mod lessons;
+mod long_run;
 mod reload;
 mod restore;
 mod sandbox;

@@ -207,9 +207,9 @@ impl ViewState {
     }
 
     fn diagram(&mut self, timeline: &Timeline) -> Arc<Diagram> {
-        let (world, head) = (timeline.world(), timeline.history().head());
-        let end = timeline.history().end_position();
-        let key = Key { now: Some(world.now()), end, ..self.key(timeline) };
+        let world = timeline.world();
+        let head = timeline.history().ahead_of(world.position());
+        let key = Key { now: Some(world.now()), end: head.position(), ..self.key(timeline) };
         let (hints, folds) = (self.hints, &self.folds);
         let step_index = timeline.index();
         let (selection, hover) = (&self.selection, &self.hover);

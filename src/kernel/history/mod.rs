@@ -4,11 +4,24 @@
 //! its inputs, keyframes along the way, and the furthest state reached. Going somewhere clones the
 //! nearest keyframe at or before it and steps forward from there. An input before the end of a branch
 //! makes a new one; the old stays.
+//!
+//! A run can last for hours, so memory must not grow with it. After each *period* the machine forgets the
+//! period before. A branch has keyframes only for a stretch of a few periods around the cursor; of the rest
+//! it keeps the inputs and a few *checkpoints*, from which a [`Replay`] computes any other stretch again.
+
+mod branch;
+mod replay;
 
 use std::fmt::Debug;
 use std::sync::Arc;
 
 use super::Time;
+
+pub use branch::Branch;
+pub use replay::Replay;
+
+/// The length of a period, in intervals between keyframes.
+const PERIOD: u64 = 32;
 
 /// A state machine whose whole course follows from its inputs.
 pub trait Machine: Clone + Debug {
@@ -26,6 +39,8 @@ pub trait Machine: Clone + Debug {
     fn idle_until(&mut self, at: Time);
     /// Applies an input. It must advance the position by at least one.
     fn apply_input(&mut self, input: &Self::Input);
+    /// Forgets its record of what happened before the previous call. That must not change its course.
+    fn forget(&mut self);
 }
 
 /// An input, with its position in the history.
@@ -43,24 +58,6 @@ pub struct LoggedInput<I> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct BranchId(pub usize);
 
-/// One course of events.
-#[derive(Debug, Clone)]
-pub struct Branch<M: Machine> {
-    /// The branch it left, and the position where it left it.
-    pub parent: Option<(BranchId, u64)>,
-    /// Its inputs from the very beginning, in order.
-    pub inputs: Vec<LoggedInput<M::Input>>,
-    keyframes: Vec<Arc<M>>,
-    head: Arc<M>,
-}
-
-impl<M: Machine> Branch<M> {
-    /// Returns the furthest state reached.
-    pub fn head(&self) -> &M {
-        &self.head
-    }
-}
-
 /// A machine with all branches of its past.
 #[derive(Debug, Clone)]
 pub struct History<M: Machine> {
@@ -74,14 +71,8 @@ pub struct History<M: Machine> {
 impl<M: Machine> History<M> {
     /// Creates a history that begins with this machine and keeps a keyframe every `interval` positions.
     pub fn new(machine: M, interval: u64) -> Self {
-        let start = Arc::new(machine.clone());
         Self {
-            branches: vec![Branch {
-                parent: None,
-                inputs: Vec::new(),
-                keyframes: vec![Arc::clone(&start)],
-                head: start,
-            }],
+            branches: vec![Branch::new(Arc::new(machine.clone()))],
             current: BranchId(0),
             cursor: machine,
             interval: interval.max(1),
@@ -108,6 +99,26 @@ impl<M: Machine> History<M> {
         if self.at_head() { &self.cursor } else { &self.branch().head }
     }
 
+    /// Returns the furthest remembered state of this branch that still knows what happened at a position,
+    /// and for half a period before. Unless the branch is long, that is its head.
+    pub fn ahead_of(&self, position: u64) -> &M {
+        let (branch, period) = (self.branch(), self.period());
+        let limit = (position.saturating_sub(period / 2) / period + 2) * period;
+        let is_early = |state: &M| state.position() < limit;
+        if (branch.reaches_head || self.at_head()) && is_early(self.head()) {
+            return self.head();
+        }
+        let frame = branch.keyframe(is_early);
+        let is_further = is_early(&self.cursor) && self.cursor.position() > frame.position();
+        if is_further { &self.cursor } else { frame }
+    }
+
+    /// Returns the first position of a branch whose events a keyframe still knows; none if it has none.
+    pub fn known_from(&self, branch: BranchId) -> Option<u64> {
+        let (first, period) = (self.branches.get(branch.0)?.remembered_from()?, self.period());
+        Some((first / period).saturating_sub(1) * period)
+    }
+
     /// Returns whether the cursor is at the end of its branch.
     pub fn at_head(&self) -> bool {
         self.cursor.position() >= self.branch().head.position()
@@ -115,7 +126,7 @@ impl<M: Machine> History<M> {
 
     /// Returns the first position that can be visited.
     pub fn start_position(&self) -> u64 {
-        self.branch().keyframes.first().map_or(0, |frame| frame.position())
+        self.branch().start_position()
     }
 
     /// Returns the last position reached on this branch.
@@ -126,7 +137,7 @@ impl<M: Machine> History<M> {
     /// Returns the time of the next input of this branch or the next step.
     pub fn next_at(&mut self) -> Option<Time> {
         let position = self.cursor.position();
-        match self.input_at(position) {
+        match self.branch().input_at(position) {
             Some(logged) => Some(logged.at),
             None => self.cursor.next_at(),
         }
@@ -136,13 +147,13 @@ impl<M: Machine> History<M> {
     /// nothing to do.
     pub fn forward(&mut self) -> bool {
         let position = self.cursor.position();
-        if let Some(logged) = self.input_at(position).cloned() {
+        if let Some(logged) = self.branch().input_at(position).cloned() {
             self.cursor.idle_until(logged.at);
             self.cursor.apply_input(&logged.input);
         } else if !self.cursor.step() {
             return false;
         }
-        self.save_keyframe();
+        self.moved_from(position);
         true
     }
 
@@ -158,26 +169,27 @@ impl<M: Machine> History<M> {
         self.cursor.idle_until(at.min(limit));
     }
 
-    /// Goes to a position, at most to the end of the branch.
+    /// Goes to a position, at most to the end of the branch. If it is forgotten, that takes some periods
+    /// of steps; see [`Self::replay`] for a way to do them in slices.
     pub fn seek(&mut self, position: u64) {
         let position = position.clamp(self.start_position(), self.end_position());
+        self.recompute(self.current, |state| state.position() < position);
         self.save_head();
-        if position < self.cursor.position()
-            || self.keyframe(position).position() > self.cursor.position()
-        {
-            self.cursor = (*self.keyframe(position)).clone();
+        let frame = self.branch().keyframe(|frame| frame.position() <= position);
+        if position < self.cursor.position() || frame.position() > self.cursor.position() {
+            self.cursor = M::clone(frame);
         }
         while self.cursor.position() < position && self.forward() {}
     }
 
     /// Goes to the last moment at or before `at`, at most to the end of the branch.
     pub fn seek_time(&mut self, at: Time) {
+        self.recompute(self.current, |state| state.now() <= at);
         self.save_head();
-        if at < self.cursor.now() {
-            let frames = &self.branch().keyframes;
-            // Strictly before, since events of the same time may lie on both sides of a keyframe.
-            let index = frames.partition_point(|frame| frame.now() < at).saturating_sub(1);
-            self.cursor = (*frames[index]).clone();
+        // Strictly before, since events of the same time may lie on both sides of a keyframe.
+        let frame = self.branch().keyframe(|frame| frame.now() < at);
+        if at < self.cursor.now() || frame.position() > self.cursor.position() {
+            self.cursor = M::clone(frame);
         }
         let end = self.end_position();
         while self.cursor.position() < end {
@@ -199,25 +211,26 @@ impl<M: Machine> History<M> {
         if !self.at_head() {
             self.fork();
         }
-        let logged = LoggedInput { position: self.cursor.position(), at: self.cursor.now(), input };
+        let position = self.cursor.position();
+        let logged = LoggedInput { position, at: self.cursor.now(), input };
         self.cursor.apply_input(&logged.input);
         let branch = &mut self.branches[self.current.0];
         branch.inputs.push(logged);
-        self.save_keyframe();
+        self.moved_from(position);
         self.save_head();
         self.current
     }
 
-    /// Switches to another branch, at the position of the cursor or at the branch's end if that comes
-    /// first. Returns false if there is no such branch.
-    pub fn switch(&mut self, branch: BranchId) -> bool {
+    /// Switches to a position of another branch, at most to its end. Returns false if there is no such
+    /// branch.
+    pub fn switch_at(&mut self, branch: BranchId, position: u64) -> bool {
         if branch.0 >= self.branches.len() {
             return false;
         }
+        self.recompute(branch, |state| state.position() < position);
         self.save_head();
-        let position = self.cursor.position();
-        self.current = branch;
-        self.cursor = (*self.keyframe(position)).clone();
+        self.enter(branch);
+        self.cursor = M::clone(self.branch().keyframe(|frame| frame.position() <= position));
         self.seek(position);
         true
     }
@@ -226,71 +239,64 @@ impl<M: Machine> History<M> {
     /// one, the old one is kept.
     pub fn fork(&mut self) {
         self.save_head();
-        let position = self.cursor.position();
-        let old = self.branch();
-        let branch = Branch {
-            parent: Some((self.current, position)),
-            inputs: old.inputs.iter().filter(|i| i.position < position).cloned().collect(),
-            keyframes: old.keyframes.iter().filter(|k| k.position() <= position).cloned().collect(),
-            head: Arc::new(self.cursor.clone()),
-        };
-        self.branches.push(branch);
-        self.current = BranchId(self.branches.len() - 1);
+        let parent = Some((self.current, self.cursor.position()));
+        self.branches.push(Branch { parent, ..self.branch().clone() });
+        self.enter(BranchId(self.branches.len() - 1));
+        self.cut();
     }
 
     /// Removes everything after the cursor from its branch. Used to discard what was computed ahead and not
     /// shown yet.
     pub fn cut(&mut self) {
-        let position = self.cursor.position();
-        let branch = &mut self.branches[self.current.0];
-        branch.inputs.retain(|logged| logged.position < position);
-        branch.keyframes.retain(|frame| frame.position() <= position);
-        branch.head = Arc::new(self.cursor.clone());
+        self.branches[self.current.0].end_at(&self.cursor);
     }
 
-    /// Copies the current branch of another history with the same beginning, up to a position, as a new
-    /// branch. It becomes the current one, and the cursor stands at its end.
+    /// Copies the current branch of another history with the same beginning and interval, up to a position,
+    /// as a new branch. It becomes the current one, and the cursor stands at its end.
     pub fn adopt(&mut self, other: &Self, position: u64) {
         self.save_head();
-        let course = other.branch();
-        let frames = course.keyframes.iter().filter(|frame| frame.position() <= position);
-        let start = self.start_position();
-        self.branches.push(Branch {
-            parent: Some((self.current, start)),
-            inputs: course.inputs.iter().filter(|i| i.position < position).cloned().collect(),
-            keyframes: frames.cloned().collect(),
-            head: Arc::new(other.cursor.clone()),
-        });
-        self.current = BranchId(self.branches.len() - 1);
-        self.cursor = (*self.keyframe(position)).clone();
-        while self.cursor.position() < position && self.forward() {}
-        self.cut();
+        let mut other = other.clone();
+        other.seek(position);
+        other.cut();
+        let parent = Some((self.current, self.start_position()));
+        self.branches.push(Branch { parent, ..other.branches.swap_remove(other.current.0) });
+        self.enter(BranchId(self.branches.len() - 1));
+        self.cursor = M::clone(self.branch().keyframe(|_| true));
+        self.seek(position);
     }
 
     fn branch(&self) -> &Branch<M> {
         &self.branches[self.current.0]
     }
 
-    fn input_at(&self, position: u64) -> Option<&LoggedInput<M::Input>> {
-        let inputs = &self.branch().inputs;
-        let index = inputs.partition_point(|logged| logged.position < position);
-        inputs.get(index).filter(|logged| logged.position == position)
+    /// Returns the length of a period, in positions.
+    const fn period(&self) -> u64 {
+        PERIOD * self.interval
     }
 
-    /// Returns the last keyframe at or before a position.
-    fn keyframe(&self, position: u64) -> Arc<M> {
-        let frames = &self.branch().keyframes;
-        let index = frames.partition_point(|frame| frame.position() <= position);
-        Arc::clone(&frames[index.saturating_sub(1)])
-    }
-
-    /// Keeps a keyframe if the last one is at least `interval` positions behind.
-    fn save_keyframe(&mut self) {
-        let (position, interval) = (self.cursor.position(), self.interval);
-        let branch = &mut self.branches[self.current.0];
-        if branch.keyframes.last().is_none_or(|last| position >= last.position() + interval) {
-            branch.keyframes.push(Arc::new(self.cursor.clone()));
+    /// Makes a branch the current one. Of the long ones, only it and the one before keep their keyframes.
+    fn enter(&mut self, branch: BranchId) {
+        let left = std::mem::replace(&mut self.current, branch);
+        for (index, other) in self.branches.iter_mut().enumerate() {
+            if left != branch && index != left.0 && index != branch.0 {
+                other.forget_if_long(self.interval);
+            }
         }
+    }
+
+    /// Keeps and forgets what is due after a step or an input. That depends only on the positions, so a
+    /// moment is the same however it is reached.
+    fn moved_from(&mut self, before: u64) {
+        let position = self.cursor.position();
+        let has_begun = |length: u64| position % length < position - before;
+        if !has_begun(self.interval) {
+            return;
+        }
+        if has_begun(self.period()) {
+            self.cursor.forget();
+            self.branches[self.current.0].add_checkpoint(&self.cursor);
+        }
+        self.branches[self.current.0].add_keyframe(&self.cursor);
     }
 
     /// Saves the furthest state before the cursor leaves it.
@@ -298,6 +304,10 @@ impl<M: Machine> History<M> {
         let branch = &mut self.branches[self.current.0];
         if self.cursor.position() >= branch.head.position() {
             branch.head = Arc::new(self.cursor.clone());
+            branch.reaches_head = true;
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

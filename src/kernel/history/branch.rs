@@ -1,0 +1,121 @@
+//! A branch of history: its inputs, and the states that it keeps so that it need not be computed from its
+//! beginning.
+
+use std::sync::Arc;
+
+use super::{BranchId, LoggedInput, Machine, PERIOD};
+
+/// The most keyframes of a branch. A run of up to three periods is never computed again.
+pub(super) const KEYFRAMES: usize = 3 * PERIOD as usize;
+/// The most checkpoints of a branch. Beyond that they are thinned out, and going back takes longer.
+pub(super) const CHECKPOINTS: usize = 64;
+
+/// One course of events.
+#[derive(Debug, Clone)]
+pub struct Branch<M: Machine> {
+    /// The branch it left, and the position where it left it.
+    pub parent: Option<(BranchId, u64)>,
+    /// Its inputs from the very beginning, in order.
+    pub inputs: Vec<LoggedInput<M::Input>>,
+    /// The first state, and states at the beginnings of periods that have forgotten their past.
+    pub(super) checkpoints: Vec<Arc<M>>,
+    /// The remembered stretch: a state for each interval of it, without gaps.
+    pub(super) keyframes: Vec<Arc<M>>,
+    pub(super) head: Arc<M>,
+    /// True if the remembered stretch goes on up to the head.
+    pub(super) reaches_head: bool,
+}
+
+impl<M: Machine> Branch<M> {
+    /// Creates a branch that begins with this state.
+    pub(super) fn new(start: Arc<M>) -> Self {
+        Self {
+            parent: None,
+            inputs: Vec::new(),
+            checkpoints: vec![Arc::clone(&start)],
+            keyframes: vec![Arc::clone(&start)],
+            head: start,
+            reaches_head: true,
+        }
+    }
+
+    /// Returns the furthest state reached. It may have forgotten its past.
+    pub fn head(&self) -> &M {
+        &self.head
+    }
+
+    /// Returns the first position that can be visited.
+    pub(super) fn start_position(&self) -> u64 {
+        self.checkpoints.first().map_or(0, |start| start.position())
+    }
+
+    /// Returns the position at which the remembered stretch begins, if there is one.
+    pub(super) fn remembered_from(&self) -> Option<u64> {
+        self.keyframes.first().map(|frame| frame.position())
+    }
+
+    /// Returns the input that is applied at a position.
+    pub(super) fn input_at(&self, position: u64) -> Option<&LoggedInput<M::Input>> {
+        let index = self.inputs.partition_point(|logged| logged.position < position);
+        self.inputs.get(index).filter(|logged| logged.position == position)
+    }
+
+    /// Returns the last keyframe for which `is_before` holds, or else the first one.
+    pub(super) fn keyframe(&self, is_before: impl Fn(&M) -> bool) -> &Arc<M> {
+        let index = self.keyframes.partition_point(|frame| is_before(frame)).saturating_sub(1);
+        self.keyframes.get(index).unwrap_or(&self.head)
+    }
+
+    /// Keeps a keyframe if it extends the remembered stretch, which then loses its oldest one.
+    pub(super) fn add_keyframe(&mut self, state: &M) {
+        if self.keyframes.last().is_none_or(|last| last.position() < state.position()) {
+            self.keyframes.push(Arc::new(state.clone()));
+            if self.keyframes.len() > KEYFRAMES {
+                self.keyframes.remove(0);
+            }
+        }
+    }
+
+    /// Keeps a checkpoint if it is the furthest one. If there are too many, the one that leaves the smallest
+    /// gap goes, so that they stay spread over the whole branch.
+    pub(super) fn add_checkpoint(&mut self, state: &M) {
+        if self.checkpoints.last().is_some_and(|last| last.position() >= state.position()) {
+            return;
+        }
+        self.checkpoints.push(Arc::new(without_past(state)));
+        if self.checkpoints.len() > CHECKPOINTS {
+            let gaps = self.checkpoints.windows(3).map(|all| all[2].position() - all[0].position());
+            if let Some((before, _)) = gaps.enumerate().min_by_key(|(_, gap)| *gap) {
+                self.checkpoints.remove(before + 1);
+            }
+        }
+    }
+
+    /// Ends the branch at this state, which lies in its remembered stretch.
+    pub(super) fn end_at(&mut self, state: &M) {
+        let position = state.position();
+        self.inputs.retain(|logged| logged.position < position);
+        self.checkpoints.retain(|checkpoint| checkpoint.position() <= position);
+        self.keyframes.retain(|frame| frame.position() <= position);
+        self.head = Arc::new(state.clone());
+        self.reaches_head = true;
+    }
+
+    /// Forgets the remembered stretch, if the branch is too long to be remembered as a whole.
+    pub(super) fn forget_if_long(&mut self, interval: u64) {
+        let length = self.head.position() - self.start_position();
+        if length > KEYFRAMES as u64 * interval && !self.keyframes.is_empty() {
+            self.keyframes = Vec::new();
+            self.head = Arc::new(without_past(&*self.head));
+            self.reaches_head = false;
+        }
+    }
+}
+
+/// Returns a copy of a machine that has forgotten all of its past.
+fn without_past<M: Machine>(state: &M) -> M {
+    let mut copy = state.clone();
+    copy.forget();
+    copy.forget();
+    copy
+}

@@ -1,0 +1,119 @@
+//! Computes a forgotten stretch of a branch again, step by step and beside the history, so that it can be
+//! done in slices and given up at any time.
+
+use std::sync::Arc;
+
+use super::{Branch, BranchId, History, Machine, PERIOD};
+
+/// The number of intervals that are computed beyond the moment that is sought, to show what follows it.
+const MARGIN: u64 = PERIOD / 4;
+
+/// A stretch of a branch that is being computed again.
+#[derive(Debug, Clone)]
+pub struct Replay<M: Machine> {
+    /// A history with only that branch, whose cursor began at a checkpoint.
+    scratch: History<M>,
+    branch: BranchId,
+    /// The position of that checkpoint.
+    from: u64,
+    /// The position at which it ends at the latest.
+    until: u64,
+}
+
+impl<M: Machine> Replay<M> {
+    /// Returns the state that it has reached.
+    pub fn cursor(&self) -> &M {
+        self.scratch.cursor()
+    }
+
+    /// Advances by one position. Returns false if it has come far enough. `is_before` is that of
+    /// [`History::replay`].
+    pub fn forward(&mut self, is_before: impl Fn(&M) -> bool) -> bool {
+        let position = self.cursor().position();
+        if !is_before(self.cursor()) {
+            self.until = self.until.min(position + MARGIN * self.scratch.interval);
+        }
+        position < self.until && self.scratch.forward()
+    }
+
+    /// Returns the first position whose events it still knows.
+    pub fn known_from(&self) -> u64 {
+        self.scratch.known_from(BranchId(0)).unwrap_or(0)
+    }
+
+    /// Returns the steps that are done, and the most that it takes in all.
+    pub fn progress(&self) -> (u64, u64) {
+        (self.cursor().position() - self.from, self.until.saturating_sub(self.from))
+    }
+}
+
+impl<M: Machine> History<M> {
+    /// Returns whether a moment of a branch can be reached from a keyframe. `is_before` tells whether a
+    /// state is before that moment.
+    pub fn remembers(&self, branch: BranchId, is_before: impl Fn(&M) -> bool) -> bool {
+        let Some(of) = self.branches.get(branch.0) else { return false };
+        let (Some(first), Some(last)) = (of.keyframes.first(), of.keyframes.last()) else {
+            return false;
+        };
+        let is_current = branch == self.current;
+        let begins_before = first.position() == of.start_position() || is_before(first);
+        let ends_after = of.reaches_head
+            || !is_before(last)
+            || is_current && (self.at_head() || !is_before(&self.cursor));
+        begins_before && ends_after
+    }
+
+    /// Begins to compute the stretch around a moment of a branch again; none if there is no such branch.
+    /// `is_before` tells whether a state is before that moment.
+    pub fn replay(&self, branch: BranchId, is_before: impl Fn(&M) -> bool) -> Option<Replay<M>> {
+        let of = self.branches.get(branch.0)?;
+        let end = if branch == self.current { self.end_position() } else { of.head.position() };
+        let next = of.checkpoints.partition_point(|checkpoint| is_before(checkpoint));
+        // Not the last one before it: a checkpoint lacks a past until a period has gone by.
+        let from = of.checkpoints.get(next.saturating_sub(2))?;
+        let latest = of.checkpoints.get(next).map_or(end, |checkpoint| checkpoint.position());
+        let copy = Branch { keyframes: vec![Arc::clone(from)], ..of.clone() };
+        Some(Replay {
+            scratch: Self {
+                branches: vec![copy],
+                current: BranchId(0),
+                cursor: M::clone(from),
+                interval: self.interval,
+            },
+            branch,
+            from: from.position(),
+            until: end.min(latest + MARGIN * self.interval),
+        })
+    }
+
+    /// Makes the stretch of a finished replay the one that its branch remembers, and goes to its end.
+    pub fn restore(&mut self, replay: Replay<M>) {
+        let Replay { scratch: Self { mut branches, cursor, .. }, branch, from, .. } = replay;
+        let Some(Branch { mut keyframes, .. }) = branches.pop() else { return };
+        if from > self.start_position() {
+            let period = self.period();
+            keyframes.retain(|frame| frame.position() / period > from / period);
+        }
+        self.save_head();
+        self.enter(branch);
+        self.cursor = cursor;
+        let of = &mut self.branches[branch.0];
+        of.keyframes = keyframes;
+        of.reaches_head = false;
+        if self.cursor.position() >= of.head.position() {
+            // Time may have passed after the last step.
+            self.cursor.idle_until(of.head.now());
+            self.save_head();
+        }
+    }
+
+    /// Computes the stretch around a moment of a branch again at once, if it is forgotten.
+    pub(super) fn recompute(&mut self, branch: BranchId, is_before: impl Fn(&M) -> bool) {
+        if !self.remembers(branch, &is_before)
+            && let Some(mut replay) = self.replay(branch, &is_before)
+        {
+            while replay.forward(&is_before) {}
+            self.restore(replay);
+        }
+    }
+}
