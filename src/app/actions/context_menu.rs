@@ -71,7 +71,7 @@ pub(crate) fn ContextMenu() -> impl IntoView {
                     aria-label=name
                     node_ref=node
                     style:left=format!("clamp(8px, {}px, calc(100vw - 282px))", rounded(x, 0))
-                    style:top=format!("clamp(8px, {}px, calc(100vh - 492px))", rounded(y, 0))
+                    style:top=format!("clamp(8px, {}px, calc(var(--stage-bottom) - 492px))", rounded(y, 0))
                     on:keydown=move |event| on_key(&event, overlays, node)
                 >
                     <p class="kick" aria-hidden="true">{title}</p>

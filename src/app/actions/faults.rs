@@ -1,142 +1,185 @@
-//! The active faults, and the faults that concern several things: a partition, chosen from a list or drawn
-//! over the stage.
+//! The menu *Faults*: what is broken, the usual faults, those of the selected thing, and partitions, chosen
+//! from a list or drawn over the stage.
 
 use leptos::prelude::*;
 
-use crate::view::model::ActiveFault;
+use crate::view::Entity;
+use crate::view::actions::quick_faults::quick_faults;
+use crate::view::model::{Action, ActiveFault};
 use crate::world::Input;
-use crate::world::faults::{CRASH, partition};
+use crate::world::faults::partition;
 
-use crate::app::browser::dom::query;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
+use crate::app::widgets::dialog::checkbox;
 use crate::app::widgets::icon::Icon;
 use crate::app::widgets::popover::Popover;
 
-/// The button with the number of active faults; it opens the list and the partition.
+/// The button with the number of active faults, and its menu. It closes after use, so that the effect is
+/// visible.
 #[component]
-pub(crate) fn FaultList() -> impl IntoView {
+pub(crate) fn FaultsMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let overlays = expect_context::<Overlays>();
-    let active = Memo::new(move |_| player.model.read().faults.active.clone());
-    let parties = Memo::new(move |_| player.model.read().faults.parties.clone());
-    let ticked = RwSignal::new(Vec::<String>::new());
-    let done = RwSignal::new(0_u32);
+    let count = Memo::new(move |_| player.model.read().faults.active.len());
+    let (open, done) = (RwSignal::new(false), RwSignal::new(0_u32));
     let button = view! {
-        {Icon::Bolt.view()}
         <span>"Faults"</span>
         {move || {
-            let count = active.with(Vec::len);
-            (count > 0).then(|| view! { <span class="fault-list__count">{format!("{count} active")}</span> })
+            let count = count.get();
+            (count > 0).then(|| view! { <span class="fault-list__count">{count}<span class="unseen">" active"</span></span> })
         }}
     };
-    let close = move || done.update(|n| *n += 1);
-    let part = move |_| {
+    view! {
+        <Popover class="menu-button fault-list" button=button.into_any() open done>
+            <Show when=move || open.get()>
+                <div class="fault-list__column">
+                    <Active done/>
+                    <Usual done/>
+                    <OfSelection done/>
+                </div>
+                <Partition done/>
+            </Show>
+        </Popover>
+    }
+    .into_any()
+}
+
+/// The active faults, if there are any.
+#[component]
+fn Active(done: RwSignal<u32>) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let active = Memo::new(move |_| player.model.read().faults.active.clone());
+    let heal_all = move |_| {
+        player.apply_input(Input::HealAll);
+        done.update(|n| *n += 1);
+    };
+    view! {
+        <section class="fault-list__part" data-testid="broken" hidden=move || active.with(Vec::is_empty)>
+            <h2 class="kick">"Active faults"</h2>
+            {move || list(player, active.get(), done)}
+            <button type="button" class="btn" on:click=heal_all>{Icon::Heal.view()}<span>"Heal all"</span></button>
+        </section>
+    }
+}
+
+/// The faults that need no selection.
+#[component]
+fn Usual(done: RwSignal<u32>) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let actions = Memo::new(move |_| quick_faults(&player.model.read().stage));
+    view! {
+        <section class="fault-list__part" hidden=move || actions.with(Vec::is_empty)>
+            <h2 class="kick">"Break something"</h2>
+            {buttons(player, actions, done)}
+        </section>
+    }
+}
+
+/// The faults of the selected thing. The menu covers the stage, so it has a list to select from.
+#[component]
+fn OfSelection(done: RwSignal<u32>) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let selected = Memo::new(move |_| player.model.read().selection.as_ref().map(Entity::id));
+    let things = Memo::new(move |_| {
+        let model = player.model.read();
+        let stage = &model.stage;
+        let servers = stage.servers.iter().map(|one| (one.entity.id(), one.full_name.to_string()));
+        let apps = stage.apps.iter().map(|one| (one.entity.id(), one.name.text.clone()));
+        let mut all: Vec<(String, String)> = servers.chain(apps).collect();
+        let selected = model.inspection.as_ref().map(|of| (of.entity.id(), of.title.clone()));
+        all.extend(selected.filter(|(id, _)| all.iter().all(|(other, _)| other != id)));
+        all
+    });
+    let actions = Memo::new(move |_| {
+        let model = player.model.read();
+        let usual = model.inspection.iter().flat_map(|of| &of.actions).filter(|one| one.fault);
+        usual.chain(&model.faults.more).cloned().collect::<Vec<_>>()
+    });
+    let option = move |(id, name): (String, String)| {
+        let value = id.clone();
+        view! { <option value=value prop:selected=move || selected.read().as_ref() == Some(&id)>{name}</option> }
+    };
+    view! {
+        <section class="fault-list__part">
+            <label class="kick" for="fault-target">"Break one thing"</label>
+            <select id="fault-target" on:change=move |event| player.select(Entity::from_id(&event_target_value(&event)))>
+                <option value="">"Choose a server or an app…"</option>
+                {move || things.get().into_iter().map(option).collect_view()}
+            </select>
+            {buttons(player, actions, done)}
+        </section>
+    }
+}
+
+/// Returns a button for each action.
+fn buttons(player: PlayerHandle, actions: Memo<Vec<Action>>, done: RwSignal<u32>) -> impl IntoView {
+    let button = move |Action { label, fault, kind, input }: Action| {
+        let apply = move |_| {
+            player.apply_input(input.clone());
+            done.update(|n| *n += 1);
+        };
+        view! {
+            <button type="button" class="btn" class:danger=fault on:click=apply>
+                {Icon::of_action(kind).view()}
+                <span>{label}</span>
+            </button>
+        }
+    };
+    view! { <div class="fault-list__row">{move || actions.get().into_iter().map(button).collect_view()}</div> }
+}
+
+/// The two ways to a partition.
+#[component]
+fn Partition(done: RwSignal<u32>) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let overlays = expect_context::<Overlays>();
+    let parties = Memo::new(move |_| player.model.read().faults.parties.clone());
+    let ticked = RwSignal::new(Vec::<String>::new());
+    let isolate = move |_| {
         let (one, other): (Vec<String>, Vec<String>) = parties
             .get_untracked()
             .into_iter()
             .partition(|name| ticked.with_untracked(|ticked| ticked.contains(name)));
-        if one.is_empty() || other.is_empty() {
-            return;
+        if !one.is_empty() && !other.is_empty() {
+            let silent = overlays.silent.get_untracked();
+            player.apply_input(Input::Fault(partition(&[one, other], silent)));
+            done.update(|n| *n += 1);
         }
-        let silent = overlays.silent.get_untracked();
-        player.apply_input(Input::Fault(partition(&[one, other], silent)));
-        ticked.set(Vec::new());
-        close();
     };
-    // The server whose crash is most instructive.
-    let leader = Memo::new(move |_| {
-        let model = player.model.read();
-        let leader = model.stage.servers.iter().find(|server| server.crowned)?;
-        Some((leader.full_name.to_string(), leader.name.text.clone()))
-    });
+    let draw = move |_| {
+        overlays.cutting.set(true);
+        done.update(|n| *n += 1);
+    };
     let idle = move || {
         let count = ticked.with(Vec::len);
         count == 0 || parties.with(|all| count >= all.len())
     };
     view! {
-        <Popover class="fault-list" button=button.into_any() done=done>
-            <section class="fault-list__part" data-testid="broken">
-                {move || {
-                    leader
-                        .get()
-                        .map(|(process, name)| {
-                            let kill = move |_| {
-                                player.apply_input(CRASH.at(process.clone()));
-                                close();
-                            };
-                            view! {
-                                <button type="button" class="btn danger" on:click=kill>
-                                    {Icon::Fault(&CRASH).view()}
-                                    <span>{format!("Kill leader {name}")}</span>
-                                </button>
-                            }
-                        })
-                }}
-                <h2 class="kick">"Active faults"</h2>
-                <button
-                    type="button"
-                    class="btn"
-                    aria-disabled=move || active.with(Vec::is_empty).to_string()
-                    on:click=move |_| {
-                        if !active.with_untracked(Vec::is_empty) {
-                            player.apply_input(Input::HealAll);
-                            // The effect should be visible.
-                            close();
-                        }
-                    }
-                >
-                    {Icon::Heal.view()}
-                    <span>"Heal all"</span>
+        <section class="fault-list__part" data-testid="partition">
+            <h2 class="kick">"Partition"</h2>
+            <fieldset class="fault-list__sides">
+                <legend>"Isolate from the others"</legend>
+                {move || parties.get().into_iter().map(|name| side_checkbox(ticked, name)).collect_view()}
+            </fieldset>
+            {checkbox(overlays.silent, "Drop silently (no TCP reset)")}
+            <div class="fault-list__row">
+                <button type="button" class="btn danger" aria-disabled=move || idle().to_string() on:click=isolate>
+                    {Icon::Scissors.view()}
+                    <span>"Isolate selected"</span>
                 </button>
-                {move || list(player, active.get(), done)}
-                <p class="quiet">"To break one thing, select it."</p>
-            </section>
-            <section class="fault-list__part" data-testid="partition">
-                <h2 class="kick">"Partition"</h2>
-                <fieldset class="fault-list__sides">
-                    <legend>"Isolate from the others"</legend>
-                    {move || {
-                        parties.get().into_iter().map(|name| side_checkbox(ticked, name)).collect_view()
-                    }}
-                </fieldset>
-                <label class="check">
-                    <input
-                        type="checkbox"
-                        prop:checked=move || overlays.silent.get()
-                        on:change=move |event| overlays.silent.set(event_target_checked(&event))
-                    />
-                    "Drop silently (no TCP reset)"
-                </label>
-                <div class="fault-list__row">
-                    <button type="button" class="btn danger" aria-disabled=move || idle().to_string() on:click=part>
-                        {Icon::Scissors.view()}
-                        <span>"Isolate selected"</span>
-                    </button>
-                    <button
-                        type="button"
-                        class="btn danger"
-                        on:click=move |_| {
-                            overlays.cutting.set(true);
-                            close();
-                        }
-                    >
-                        {Icon::Scissors.view()}
-                        <span>"Draw a line to cut"</span>
-                    </button>
-                </div>
-            </section>
-        </Popover>
-    }.into_any()
+                <button type="button" class="btn danger" on:click=draw>
+                    {Icon::Scissors.view()}
+                    <span>"Draw a line to cut"</span>
+                </button>
+            </div>
+        </section>
+    }
 }
 
 /// Returns the active faults. The panel closes when one is selected or the last one is healed; until then,
 /// the next one can be healed.
 fn list(player: PlayerHandle, active: Vec<ActiveFault>, done: RwSignal<u32>) -> AnyView {
     let is_last = active.len() == 1;
-    if active.is_empty() {
-        return view! { <p class="quiet">"Nothing is broken."</p> }.into_any();
-    }
     let rows = active.into_iter().map(|ActiveFault { text, entity, heal_inputs }| {
         let label = format!("Heal: {text}");
         let show = move |_| {
@@ -205,14 +248,5 @@ pub(crate) fn CutHint() -> impl IntoView {
                 </p>
             }
         })
-    }
-}
-
-/// Opens the list and focuses it, or closes it.
-pub(crate) fn toggle() {
-    if let Some(button) = query::<web_sys::HtmlElement>(".fault-list summary") {
-        button.click();
-        // In a talk, it is there only while the list is open.
-        let _ = button.focus();
     }
 }

@@ -71,7 +71,7 @@ pub(crate) fn ActionForm() -> impl IntoView {
         let Some(dialog) = dialog.get() else { return };
         match (overlays.form.with(Option::is_some), dialog.open()) {
             (true, false) => {
-                let _ = dialog.show_modal();
+                dialog.show();
                 // On a small screen, the keyboard would cover the form.
                 if !screen.is_narrow() {
                     focus(".form__row :is(input, select, textarea)");
@@ -91,8 +91,14 @@ pub(crate) fn ActionForm() -> impl IntoView {
     // The elements stay while the form is filled in.
     let title =
         Memo::new(move |_| overlays.form.with(|form| form.as_ref().map(|form| form.title.clone())));
+    // It is not modal, so that the stage, the caption and the playback bar stay in reach.
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Escape" {
+            overlays.form.set(None);
+        }
+    };
     view! {
-        <dialog class="form" node_ref=dialog aria-labelledby="form-title" data-testid="form" on:close=closed>
+        <dialog class="form" node_ref=dialog aria-labelledby="form-title" data-testid="form" on:close=closed on:keydown=on_key>
             {move || title.get().map(|title| contents(player, overlays, title))}
         </dialog>
     }
@@ -109,7 +115,6 @@ fn focus(selector: &str) {
 }
 
 fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl IntoView {
-    let screen = expect_context::<Screen>();
     let (line, sent) = (RwSignal::new(String::new()), RwSignal::new(None));
     let answer = Memo::new(move |_| {
         let (line, before) = (line.get(), sent.get()?);
@@ -136,8 +141,8 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
         if matches!(state(), Some(State::Done | State::Listening)) {
             let created = overlays.form.with_untracked(|form| form.as_ref()?.creates());
             overlays.form.set(None);
-            // The next actions are about it. On a phone, the inspector would cover it.
-            if let Some(name) = created.filter(|_| !screen.is_phone()) {
+            // The next actions are about it.
+            if let Some(name) = created {
                 player.select_stream(&name);
             }
         } else if let Some(Some(n)) = form_state.rejected.get() {
@@ -160,11 +165,7 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
         let line = untrack(|| form_state.command_line());
         form_state.line.set(line.clone());
         form_state.sent.set(Some(player.outputs(&line).len()));
-        match screen.is_phone() {
-            // The console's output would cover the inspector.
-            true => player.enter_line(&line),
-            false => player.run_line(&line),
-        }
+        player.run_line(&line);
     };
     view! {
         <form on:submit=submit novalidate>

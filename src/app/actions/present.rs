@@ -1,12 +1,11 @@
-//! The mode for talks: stage, caption and playback bar fill the screen, and everything grows with it. Panels
-//! open with a key each, beside the stage.
+//! The mode for talks: stage, caption and playback bar fill the screen, and everything grows with it. The
+//! lesson's text and the inspector open with a key each.
 
 use leptos::ev;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 
 use crate::app::state::handle::PlayerHandle;
-use crate::app::widgets::icon::Icon;
 
 /// Enters the mode or leaves it. If the address or a reload began it, the screen is filled first.
 pub(crate) fn toggle(player: PlayerHandle) {
@@ -44,9 +43,9 @@ pub(crate) fn request_fullscreen(player: PlayerHandle) -> bool {
     true
 }
 
-/// The button that leaves the mode, while it is on.
+/// The button that enters and leaves the mode.
 #[component]
-pub(crate) fn LeaveButton() -> impl IntoView {
+pub(crate) fn PresentButton() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let _ = use_event_listener(window(), ev::click, move |_| _ = request_fullscreen(player));
     // The browser's own key leaves only the full screen.
@@ -55,35 +54,14 @@ pub(crate) fn LeaveButton() -> impl IntoView {
             set_presenting(player, false);
         }
     });
-    move || {
-        player.presenting.get().then(|| {
-            view! {
-                <button
-                    type="button"
-                    class="btn ghost present__leave"
-                    aria-label="Stop presenting"
-                    title="Stop presenting (P)"
-                    on:click=move |_| set_presenting(player, false)
-                >
-                    {Icon::Close.view()}
-                </button>
-            }
-        })
-    }
-}
-
-/// The button that enters the mode.
-#[component]
-pub(crate) fn PresentButton() -> impl IntoView {
-    let player = expect_context::<PlayerHandle>();
     view! {
         <button
             type="button"
-            class="btn ghost present__enter"
-            title="Fill the screen, for a talk (P)"
-            on:click=move |_| toggle(player)
+            class="btn ghost header__present"
+            title="Fill the screen for a talk, or leave it (P)"
+            on:click=move |_| set_presenting(player, !player.presenting.get_untracked())
         >
-            "Present"
+            {move || if player.presenting.get() { "Stop presenting" } else { "Present" }}
         </button>
     }
 }

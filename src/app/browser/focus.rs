@@ -1,5 +1,5 @@
 //! Returns the focus to the stage after a click on a control with the mouse, so that the arrow keys and `.`
-//! step again. For keyboard users, the focus stays where it is.
+//! step again. For keyboard users, the focus stays where it is, unless the control is gone.
 
 use leptos::ev;
 use leptos::prelude::*;
@@ -24,6 +24,11 @@ pub(crate) fn watch() {
         if by_mouse.get_value() && event.detail() > 0 && !is_focused("select") {
             return_focus();
         }
+        request_animation_frame(|| {
+            if is_focused("body") {
+                to_stage();
+            }
+        });
     });
     let _ = use_event_listener(window(), ev::change, move |_| {
         if by_mouse.get_value() {
@@ -48,7 +53,7 @@ fn return_focus() {
 }
 
 /// Puts the focus on the stage as a whole. The page does not scroll there.
-fn to_stage() {
+pub(crate) fn to_stage() {
     if let Some(stage) = query::<web_sys::HtmlElement>("#stage") {
         let options = web_sys::FocusOptions::new();
         options.set_prevent_scroll(true);

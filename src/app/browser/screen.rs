@@ -8,6 +8,7 @@ use leptos_use_media_query::use_media_query;
 pub(crate) struct Screen {
     narrow: Signal<bool>,
     phone: Signal<bool>,
+    low: Signal<bool>,
 }
 
 impl Screen {
@@ -15,7 +16,8 @@ impl Screen {
     pub(crate) fn new() -> Self {
         Self {
             narrow: use_media_query("(width < 1200px)"),
-            phone: use_media_query("(width <= 700px)"),
+            phone: use_media_query("(width <= 600px)"),
+            low: use_media_query("(height <= 640px)"),
         }
     }
 
@@ -24,7 +26,12 @@ impl Screen {
         self.narrow.get_untracked()
     }
 
-    /// Returns whether panels are sheets over each other, without subscribing to changes.
+    /// Returns whether the stage has little room to spare.
+    pub(crate) fn is_small(self) -> bool {
+        self.phone.get() || self.low.get()
+    }
+
+    /// Returns whether everything is in one column, without subscribing to changes.
     pub(crate) fn is_phone(self) -> bool {
         self.phone.get_untracked()
     }

@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 
 use crate::client::behaviour::KnobKind;
+use crate::view::PlayerCommand;
 use crate::view::model::{KnobPanel, KnobRow};
 
 use crate::app::state::handle::PlayerHandle;
@@ -62,7 +63,8 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
     let knob = first.knob;
     let id = format!("knob-{}", knob.name);
     let value = move || row.get().map(|row| row.value).unwrap_or_default();
-    let set_value = move |to: String| set_value(player, &client, row, &to);
+    let error = RwSignal::new(None::<String>);
+    let set_value = move |to: String| set_value(player, &client, row, error, &to);
     let help = format!("{id}-help");
     let control = match knob.kind {
         KnobKind::Switch => {
@@ -148,6 +150,7 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
             <label for=id>{knob.label}</label>
             {control}
             <span class="unseen" id=help>{knob.help}</span>
+            {move || error.get().map(|why| view! { <p class="knob__error" role="alert">{why}</p> })}
         </div>
     })
 }
@@ -181,11 +184,12 @@ fn field(
     }
 }
 
-/// Changes a setting. If the value is refused, the old one is returned, and the page shows the reason.
+/// Changes a setting. If the value is refused, the old one is returned, and the reason is shown below the field.
 fn set_value(
     player: PlayerHandle,
     client: &str,
     row: Memo<Option<KnobRow>>,
+    error: RwSignal<Option<String>>,
     to: &str,
 ) -> Option<String> {
     let before = row.get_untracked()?;
@@ -193,5 +197,11 @@ fn set_value(
         player.apply_input(before.turn(client, to));
     }
     let now = row.get_untracked()?.value;
+    let notice = player.model.with_untracked(|model| model.notice.clone());
+    let refusal = notice.filter(|_| now == before.value);
+    if refusal.is_some() {
+        player.dispatch(PlayerCommand::DismissNotice);
+    }
+    error.set(refusal);
     (now == before.value).then_some(now)
 }

@@ -4,12 +4,12 @@ pub(crate) mod app_settings;
 pub(crate) mod entries;
 pub(crate) mod raft_log;
 pub(crate) mod sections;
+pub(crate) mod side_panel;
 
 use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use crate::view::Entity;
 use crate::view::model::{Action, Badge, Inspection, Stat};
 
 use super::actions::buttons::action_buttons;
@@ -42,12 +42,11 @@ pub(crate) fn Inspector() -> impl IntoView {
     ) -> Memo<Option<T>> {
         Memo::new(move |_| inspection.with(|inspection| inspection.as_deref().map(&of)))
     }
-    let nothing = Memo::new(move |_| inspection.with(Option::is_none));
     // Another thing is shown from its beginning.
     let entity = part(inspection, |of| of.entity.clone());
     Effect::new(move |_| {
         entity.with(|_| ());
-        if let Ok(Some(side)) = document().query_selector(".side:has(> .insp__head)") {
+        if let Ok(Some(side)) = document().query_selector(".inspector") {
             side.set_scroll_top(0);
         }
     });
@@ -61,7 +60,7 @@ pub(crate) fn Inspector() -> impl IntoView {
     let stats = part(inspection, |of| of.stats.clone());
     let actions = part(inspection, |of| of.actions.clone());
     let more = Memo::new(move |_| player.model.read().faults.more.clone());
-    let any = Memo::new(move |_| !nothing.get() && !more.with(Vec::is_empty));
+    let any = Memo::new(move |_| !more.with(Vec::is_empty));
     let names =
         part(inspection, |of| of.tabs.iter().map(|tab| tab.name).collect::<Vec<&'static str>>());
     let chosen = Memo::new(move |_| inspection.with(|of| of.as_deref().map_or(0, current)));
@@ -77,7 +76,6 @@ pub(crate) fn Inspector() -> impl IntoView {
         Some((entity, shown))
     });
     view! {
-        {move || nothing.get().then(|| empty(player))}
         {move || head.get().map(header)}
         {move || switch.get().flatten().map(|(stream, shown)| view_switch(player, stream, shown))}
         {move || stats.get().map(stat_list)}
@@ -87,7 +85,6 @@ pub(crate) fn Inspector() -> impl IntoView {
         <AppSettings/>
         <LinkSliders/>
         <Files/>
-        <CodeSection/>
         {move || {
             names
                 .get()
@@ -107,17 +104,8 @@ pub(crate) fn Inspector() -> impl IntoView {
                     }
                 })
         }}
+        <CodeSection/>
     }.into_any()
-}
-
-fn empty(player: PlayerHandle) -> impl IntoView {
-    view! {
-        <div class="sec empty">
-            <h2>"Nothing selected"</h2>
-            <p class="quiet">"Click a server, stream, app, link or message. Or press Tab, move with the arrow keys, and press Enter."</p>
-            {action_buttons(player, &Entity::Cluster(0))}
-        </div>
-    }
 }
 
 /// The title and the badges of the thing.

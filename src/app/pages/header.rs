@@ -1,85 +1,140 @@
-//! The header of the sandbox's page.
+//! The header: where the user is, the menus that change the world, and the buttons for the whole page.
 
 use leptos::prelude::*;
 
+use super::about_scene::AboutScene;
+use super::lesson::Steps;
 use super::scene_menu::SceneMenu;
+use crate::app::actions::add_menu::AddMenu;
+use crate::app::actions::faults::FaultsMenu;
 use crate::app::actions::present::PresentButton;
+use crate::app::actions::share;
 use crate::app::browser::theme::Theme;
 use crate::app::state::handle::PlayerHandle;
+use crate::app::state::lesson_loader::LessonLoader;
 use crate::app::state::panels::Panels;
 use crate::app::widgets::icon::Icon;
+use crate::app::widgets::popover::Popover;
 
-/// The name, the scene, and the buttons for the whole page.
+/// The header of sandbox, lesson, talk and embed.
 #[component]
 pub(crate) fn Header(
+    /// True if the page is embedded: then its host decides what is shown.
+    embed: bool,
     /// The current theme.
     theme: RwSignal<Theme>,
-    /// The open panels.
-    panels: Panels,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let title = player.scene().map_or("Custom clusters", |scene| scene.title);
-    let reduced = player.reduced_motion;
-    let toggle_motion = move |_| player.set_reduced_motion(!reduced.get_untracked());
-    view! {
-        <header class="header">
-            <Brand/>
-            <h1 class="crumb">
-                <span class="crumb__at">"Sandbox"</span>
-                <b class="unseen">{title}</b>
-            </h1>
-            <SceneMenu/>
-            <span class="spacer"></span>
-            {dialog_button(Icon::Book, "Lessons", "Lessons", panels.lessons)}
-            {panel_button(Icon::Left, "Scene", "only-narrow", panels.left)}
-            {panel_button(Icon::Below, "Diagram", "only-phone", panels.diagram)}
-            {panel_button(Icon::Right, "Inspector", "only-narrow", panels.right)}
-            <button
-                type="button"
-                class="btn ghost less-motion"
-                aria-pressed=move || reduced.get().to_string()
-                on:click=toggle_motion
-            >
-                "Less motion"
-            </button>
-            <ThemeButton theme=theme/>
+    let panels = expect_context::<Panels>();
+    let LessonLoader { lesson, in_lesson, .. } = expect_context::<LessonLoader>();
+    let title = Memo::new(move |_| match in_lesson.get() {
+        true => lesson.get().map_or_else(|| "Lesson".to_owned(), |view| view.title.clone()),
+        false => player.scene().map_or("Custom clusters", |scene| scene.title).to_owned(),
+    });
+    let has_scene_menu = move || !embed && !in_lesson.get() && !player.presenting.get();
+    let page_buttons = match embed {
+        true => sandbox_link(player).into_any(),
+        false => view! {
             <PresentButton/>
-            <button
-                type="button"
-                class="btn"
-                aria-haspopup="dialog"
-                aria-label="Keys ?"
-                title="Keys and simplifications"
-                on:click=move |_| panels.help.set(true)
-            >
-                <span class="wide-word">"Keys"</span>
-                " ?"
-            </button>
-            {dialog_button(Icon::Share, "Share", "Share this moment", panels.share)}
+            {dialog_button("Share", "btn ghost header__share", panels.share)}
+            <MoreMenu theme/>
+        }
+        .into_any(),
+    };
+    view! {
+        <header class="header workbar">
+            <div class="header__place">
+                {(!embed).then(|| view! { <Brand/> })}
+                <h1 class:unseen=has_scene_menu>{title}</h1>
+                {move || has_scene_menu().then(|| view! { <SceneMenu/> })}
+            </div>
+            <div class="header__about">
+                {move || match in_lesson.get() {
+                    true => view! { <Steps lesson/> }.into_any(),
+                    false => view! { <AboutScene/> }.into_any(),
+                }}
+            </div>
+            <div class="header__menus">
+                <AddMenu/>
+                <FaultsMenu/>
+            </div>
+            <div class="header__page">{page_buttons}</div>
         </header>
     }
     .into_any()
 }
 
-/// Returns a button that opens a dialog.
-fn dialog_button(
-    icon: Icon,
-    name: &'static str,
-    hint: &'static str,
-    open: RwSignal<bool>,
-) -> impl IntoView {
+/// The menu with what is seldom needed.
+#[component]
+fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let panels = expect_context::<Panels>();
+    let in_lesson = expect_context::<LessonLoader>().in_lesson;
+    let reduced = player.reduced_motion;
+    let done = RwSignal::new(0);
+    // The menu's button has the focus before a dialog opens, and gets it back afterwards.
+    let dialog_item = move |name: &'static str, open: RwSignal<bool>| {
+        let show = move |_| {
+            done.update(|n| *n += 1);
+            request_animation_frame(move || open.set(true));
+        };
+        view! { <button type="button" class="btn ghost" aria-haspopup="dialog" on:click=show>{name}</button> }
+    };
+    let restart = move |_| {
+        player.restart();
+        done.update(|n| *n += 1);
+    };
     view! {
-        <button
-            type="button"
-            class="btn"
-            aria-haspopup="dialog"
-            aria-label=name
-            title=hint
-            on:click=move |_| open.set(true)
+        <Popover class="more" button=Icon::More.view().into_any() name=Some("More".to_owned()) done>
+            {dialog_item("Lessons", panels.lessons)}
+            {move || match in_lesson.get() {
+                // Another page, so the state of this one stays in the browser's history.
+                true => view! { <a class="btn ghost" href="?scene=one-order">"Sandbox"</a> }.into_any(),
+                false => view! {
+                    <button type="button" class="btn ghost" on:click=restart>"Restart this scene"</button>
+                }
+                .into_any(),
+            }}
+            {dialog_item("Keys", panels.help)}
+            <ThemeButton theme/>
+            <label class="check">
+                <input
+                    type="checkbox"
+                    prop:checked=move || reduced.get()
+                    on:change=move |event| player.set_reduced_motion(event_target_checked(&event))
+                />
+                "Less motion"
+            </label>
+        </Popover>
+    }
+}
+
+/// Returns a button that opens a dialog.
+fn dialog_button(name: &'static str, class: &'static str, open: RwSignal<bool>) -> impl IntoView {
+    let show = move |_| open.set(true);
+    view! { <button type="button" class=class aria-haspopup="dialog" on:click=show>{name}</button> }
+}
+
+/// Returns the link from a frame to the current moment on a page of its own. Its address is computed when it
+/// is about to be used.
+fn sandbox_link(player: PlayerHandle) -> impl IntoView {
+    let address = RwSignal::new("./".to_owned());
+    let look = move || address.set(share::address("", &player.share_link()));
+    view! {
+        <a
+            class="btn ghost"
+            href=address
+            target="_blank"
+            rel="noopener"
+            aria-label="Open in the sandbox"
+            title="Open in the sandbox"
+            on:pointerenter=move |_| look()
+            on:focus=move |_| look()
+            on:click=move |_| look()
         >
-            {icon.view()}
-            <span class="wide-word">{name}</span>
-        </button>
+            <span class="wide-word">"Open in the sandbox"</span>
+            {Icon::Share.view()}
+        </a>
     }
 }
 
@@ -87,7 +142,7 @@ fn dialog_button(
 #[component]
 pub(crate) fn Brand() -> impl IntoView {
     view! {
-        <a class="brand" href="./" title="All lessons and scenes">
+        <a class="brand" href="./" aria-label="Windtunnel" title="All lessons and scenes">
             <svg width="24" height="24" viewBox="0 0 24 24" aria-hidden="true" class="brand__mark">
                 <path class="brand__a" d="M2 7c5-3 9 3 20-1"></path>
                 <path class="brand__b" d="M2 12c6-3 10 3 20 0"></path>
@@ -112,29 +167,7 @@ pub(crate) fn ThemeButton(
             on:click=move |_| theme.update(|theme| *theme = theme.next())
         >
             {Icon::Theme.view()}
-            <span class="wide-word">{move || theme.get().to_string()}</span>
-        </button>
-    }
-}
-
-/// Returns a button for a panel that is a sheet on narrow screens.
-fn panel_button(
-    icon: Icon,
-    name: &'static str,
-    class: &'static str,
-    open: RwSignal<bool>,
-) -> impl IntoView {
-    view! {
-        <button
-            type="button"
-            class=format!("btn {class}")
-            aria-label=name
-            title=name
-            aria-pressed=move || open.get().to_string()
-            on:click=move |_| open.update(|open| *open = !*open)
-        >
-            {icon.view()}
-            <span class="wide-word">{name}</span>
+            <span class="wide-word">{move || format!("Theme: {}", theme.get())}</span>
         </button>
     }
 }

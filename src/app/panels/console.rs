@@ -8,21 +8,16 @@ use crate::console::{LineKind, State};
 
 use crate::app::actions::command_link::with_command_links;
 use crate::app::browser::download::save;
+use crate::app::browser::focus;
 use crate::app::state::handle::PlayerHandle;
-use crate::app::widgets::icon::Icon;
 
 /// The console panel.
 #[component]
-pub(crate) fn Console(
-    /// The input element, so that a key can focus it.
-    input: NodeRef<InputElement>,
-    /// True if the output is shown.
-    open: RwSignal<bool>,
-) -> impl IntoView {
+pub(crate) fn Console() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let line = RwSignal::new(String::new());
     let options = RwSignal::new(Vec::<String>::new());
-    let output = NodeRef::<Div>::new();
+    let (output, input) = (NodeRef::<Div>::new(), NodeRef::<InputElement>::new());
     let printed = Memo::new(move |_| {
         player.console_version.track();
         player
@@ -48,7 +43,6 @@ pub(crate) fn Console(
     Effect::new(move |_| {
         printed.track();
         wanted.track();
-        open.track();
         if let Some(output) = output.get() {
             request_animation_frame(move || show_last(&output));
         }
@@ -60,10 +54,9 @@ pub(crate) fn Console(
         if !text.is_empty() {
             line.set(text);
         }
-        open.set(true);
-        // In a lesson the console may become visible only now.
+        // The console may become visible only now.
         request_animation_frame(move || {
-            if let Some(input) = input.get_untracked() {
+            if let Some(input) = input.try_get_untracked().flatten() {
                 let _ = input.focus();
             }
         });
@@ -77,7 +70,6 @@ pub(crate) fn Console(
         let text = line.get_untracked();
         options.set(Vec::new());
         if !text.trim().is_empty() {
-            open.set(true);
             line.set(String::new());
             player.enter_line(&text);
         }
@@ -109,15 +101,12 @@ pub(crate) fn Console(
         "c" if event.ctrl_key() => player.interrupt(),
         "Escape" => {
             options.set(Vec::new());
-            open.set(false);
-            if let Some(input) = input.get_untracked() {
-                let _ = input.blur();
-            }
+            focus::to_stage();
         }
         _ => {}
     };
     view! {
-        <section class="console" class:open=move || open.get() aria-label="Console">
+        <div class="console">
             <div
                 class="console__out"
                 node_ref=output
@@ -125,7 +114,6 @@ pub(crate) fn Console(
                 role="log"
                 tabindex="0"
                 aria-label="Console output"
-                hidden=move || !open.get()
             >
                 <p class="console__line hint" hidden=move || !printed.with(Vec::is_empty)>
                     "The nats command line. Try: stream ls · help"
@@ -190,29 +178,9 @@ pub(crate) fn Console(
                         line.set(event_target_value(&event));
                     }
                     on:keydown=on_key
-                    on:focus=move |_| open.set(true)
                 />
-                <button
-                    type="button"
-                    class="console__toggle"
-                    aria-expanded=move || open.get().to_string()
-                    aria-label=move || if open.get() { "Hide the console output" } else { "Show the console output" }
-                    title=move || if open.get() { "Hide the output" } else { "Show the output" }
-                    on:click=move |_| open.update(|open| *open = !*open)
-                >
-                    {Icon::Up.view()}
-                </button>
-                <span class="status" data-testid="status">
-                    {move || {
-                        player.model
-                            .with(|model| {
-                                let status = &model.status;
-                                format!("seed {} · {} events · {}", status.seed, status.events, status.digest)
-                            })
-                    }}
-                </span>
             </div>
-        </section>
+        </div>
     }.into_any()
 }
 

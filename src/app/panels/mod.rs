@@ -5,7 +5,7 @@ pub(crate) mod caption;
 pub(crate) mod code;
 pub(crate) mod console;
 pub(crate) mod diagram;
+pub(crate) mod legend;
 pub(crate) mod marks;
 pub(crate) mod playback_bar;
-pub(crate) mod scene_info;
 pub(crate) mod wire;

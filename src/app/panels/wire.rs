@@ -33,8 +33,7 @@ pub(crate) fn Wire() -> impl IntoView {
         }
     });
     view! {
-        <section class="wire" aria-labelledby="wire-title">
-            <h2 class="kick" id="wire-title">"On the wire"</h2>
+        <div class="wire">
             <div
                 class="wire__lines"
                 node_ref=list
@@ -81,7 +80,7 @@ pub(crate) fn Wire() -> impl IntoView {
                     }}
                 </div>
             </div>
-        </section>
+        </div>
     }
 }
 

@@ -8,7 +8,6 @@ mod cut;
 mod dragging;
 mod dropping;
 mod focus;
-pub(crate) mod legend;
 pub(crate) mod live_region;
 
 pub(crate) mod play_area;

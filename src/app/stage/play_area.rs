@@ -9,8 +9,6 @@ use crate::view::base::format::rounded;
 use super::Stage;
 use crate::app::actions::context_menu::ContextMenu;
 use crate::app::actions::faults::CutHint;
-use crate::app::actions::form::ActionForm;
-use crate::app::actions::present::LeaveButton;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
@@ -19,8 +17,6 @@ use crate::app::widgets::icon::Icon;
 pub(crate) fn PlayArea(
     /// Its element.
     stage: NodeRef<Div>,
-    /// True if it accepts dropped files.
-    files: bool,
     /// An error of the page itself.
     error: RwSignal<Option<String>>,
 ) -> impl IntoView {
@@ -30,11 +26,9 @@ pub(crate) fn PlayArea(
     let passing = Memo::new(move |_| player.model.read().highlights.as_ref()?.passing.clone());
     view! {
         <div class="stage" id="stage" tabindex="-1" node_ref=stage>
-            <Stage files=files/>
+            <Stage files=true/>
             <CutHint/>
             <ContextMenu/>
-            <ActionForm/>
-            <LeaveButton/>
             <div class="notices" role="alert" data-testid="notice">
                 {move || error.get().map(|text| note(text, move || error.set(None)))}
                 {move || {

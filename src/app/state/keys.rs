@@ -2,7 +2,8 @@
 
 use crate::view::PlayerCommand;
 
-use KeyAction::Command;
+use super::panels::DrawerTab;
+use KeyAction::{Command, Menu, Tab};
 
 /// The action of a key.
 #[derive(Debug, Clone, PartialEq)]
@@ -15,27 +16,18 @@ pub(crate) enum KeyAction {
     Console,
     /// Puts the focus on the actions for the selected thing.
     Actions,
-    /// Opens or closes the list of faults.
-    Faults,
+    /// Opens or closes the menu of the header that has this class.
+    Menu(&'static str),
     /// Enters or leaves the mode for talks.
     Present,
-    /// Shows or hides a panel in that mode.
-    Panel(Panel),
+    /// Shows or hides the text about the scene, or in a talk that of the lesson.
+    Text,
+    /// Shows or hides the inspector in a talk.
+    Inspector,
+    /// Opens or closes a tab of the drawer.
+    Tab(DrawerTab),
     /// Closes what is open, and selects nothing.
     Escape,
-}
-
-/// A panel with a key of its own.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Panel {
-    /// The scene, or the text of a lesson.
-    Text,
-    /// The inspector.
-    Inspector,
-    /// The diagram.
-    Diagram,
-    /// The console.
-    Console,
 }
 
 /// A key with its action.
@@ -64,7 +56,7 @@ const fn key(
 }
 
 /// All keys.
-pub(crate) static BINDINGS: [Binding; 24] = [
+pub(crate) static BINDINGS: &[Binding] = &[
     key(" ", false, "Space", "Play or pause", Command(PlayerCommand::Toggle)),
     key("ArrowRight", false, "→", "To the next step", Command(PlayerCommand::StepForward)),
     key("ArrowLeft", false, "←", "To the previous step", Command(PlayerCommand::StepBack)),
@@ -98,12 +90,15 @@ pub(crate) static BINDINGS: [Binding; 24] = [
     ),
     key("h", false, "H", "Show or hide Raft and heartbeats", Command(PlayerCommand::ToggleInner)),
     key("m", false, "M", "Actions for what is selected", KeyAction::Actions),
-    key("f", false, "F", "Show or hide the faults", KeyAction::Faults),
+    key("a", false, "A", "Add something", Menu("add")),
+    key("f", false, "F", "Faults", Menu("fault-list")),
     key("p", false, "P", "Present: fill the screen, for a talk", KeyAction::Present),
-    key("1", false, "1", "In a talk: show or hide the text", KeyAction::Panel(Panel::Text)),
-    key("2", false, "2", "… the inspector", KeyAction::Panel(Panel::Inspector)),
-    key("3", false, "3", "… the diagram", KeyAction::Panel(Panel::Diagram)),
-    key("4", false, "4", "… the console", KeyAction::Panel(Panel::Console)),
+    key("1", false, "1", "About this scene; in a talk, the lesson's text", KeyAction::Text),
+    key("2", false, "2", "In a talk: show or hide the inspector", KeyAction::Inspector),
+    key("3", false, "3", "Show or hide the sequence diagram", Tab(DrawerTab::Sequence)),
+    key("4", false, "4", "… the console", Tab(DrawerTab::Console)),
+    key("5", false, "5", "… the wire", Tab(DrawerTab::Wire)),
+    key("r", false, "R", "… the results", Tab(DrawerTab::Results)),
     key("/", false, "/", "Type a command", KeyAction::Console),
     key("?", true, "?", "Show or hide this help", KeyAction::Help),
     key("Escape", false, "Esc", "Close, or clear the selection", KeyAction::Escape),

@@ -6,6 +6,7 @@ pub(crate) mod handle;
 pub(crate) mod initial_world;
 pub(crate) mod keys;
 pub(crate) mod language;
+pub(crate) mod lesson_loader;
 pub(crate) mod overlays;
 pub(crate) mod panels;
 pub(crate) mod progress;

@@ -1,33 +1,60 @@
-//! The panels of the page that open and close.
+//! The panels of the page that open and close: the drawer with its tabs, and the dialogs.
 
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 
-/// The panels that are open, as they are saved with a session.
+/// A tab of the drawer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum DrawerTab {
+    /// The counts and charts of the run.
+    Results,
+    /// The sequence diagram.
+    Sequence,
+    /// The protocol lines.
+    Wire,
+    /// The `nats` command line.
+    Console,
+    /// The meaning of shapes and colours, and the traffic filter.
+    Legend,
+}
+
+impl DrawerTab {
+    /// All tabs, in their order.
+    pub(crate) const ALL: &[Self] = &[Self::Sequence, Self::Wire, Self::Console, Self::Legend];
+
+    /// Returns its label.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::Results => "Results",
+            Self::Sequence => "Sequence",
+            Self::Wire => "Wire",
+            Self::Console => "Console",
+            Self::Legend => "Legend",
+        }
+    }
+}
+
+/// The state of the drawer, as it is saved with a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct OpenPanels {
-    /// The scene.
-    pub(crate) left: bool,
-    /// The inspector.
-    pub(crate) right: bool,
-    /// The diagram.
-    pub(crate) diagram: bool,
-    /// The console's output.
-    pub(crate) console: bool,
+    /// The open tab; none if the drawer is closed.
+    pub(crate) tab: Option<DrawerTab>,
+    /// The height in percent of the window's, if the user has changed it.
+    pub(crate) height: Option<u8>,
 }
 
-/// The open panels; this matters only if there is no room for all of them.
+/// The open panels, as a context.
 #[derive(Clone, Copy)]
 pub(crate) struct Panels {
-    /// The scene.
-    pub(crate) left: RwSignal<bool>,
-    /// The inspector.
-    pub(crate) right: RwSignal<bool>,
-    /// The diagram.
-    pub(crate) diagram: RwSignal<bool>,
-    /// The console's output.
-    pub(crate) console: RwSignal<bool>,
+    /// The open tab of the drawer; none if it is closed.
+    pub(crate) tab: RwSignal<Option<DrawerTab>>,
+    /// The height of the open drawer in percent of the window's, if the user has changed it.
+    pub(crate) height: RwSignal<Option<u8>>,
+    /// True if a talk shows the lesson's column of text.
+    pub(crate) text: RwSignal<bool>,
+    /// True if a talk shows the inspector.
+    pub(crate) inspector: RwSignal<bool>,
     /// The help.
     pub(crate) help: RwSignal<bool>,
     /// The share dialog.
@@ -37,27 +64,32 @@ pub(crate) struct Panels {
 }
 
 impl Panels {
-    /// Opens these panels, and no dialog. The signal of the console is shared with the player's handle.
-    pub(crate) fn new(open: OpenPanels, console: RwSignal<bool>) -> Self {
-        console.set(open.console);
+    /// Opens the drawer as it was saved, and no dialog. The player's handle shares the signal of the tab.
+    pub(crate) fn new(open: OpenPanels, tab: RwSignal<Option<DrawerTab>>) -> Self {
+        tab.set(open.tab);
         Self {
-            left: RwSignal::new(open.left),
-            right: RwSignal::new(open.right),
-            diagram: RwSignal::new(open.diagram),
-            console,
+            tab,
+            height: RwSignal::new(open.height),
+            text: RwSignal::new(false),
+            inspector: RwSignal::new(false),
             help: RwSignal::new(false),
             share: RwSignal::new(false),
             lessons: RwSignal::new(false),
         }
     }
 
-    /// Returns the panels that are open, without subscribing to changes.
+    /// Opens the drawer on a tab.
+    pub(crate) fn show_tab(self, tab: DrawerTab) {
+        self.tab.set(Some(tab));
+    }
+
+    /// Opens the drawer on a tab, or closes it if it shows that tab.
+    pub(crate) fn toggle_tab(self, tab: DrawerTab) {
+        self.tab.update(|open| *open = (*open != Some(tab)).then_some(tab));
+    }
+
+    /// Returns the state of the drawer, without subscribing to changes.
     pub(crate) fn open(self) -> OpenPanels {
-        OpenPanels {
-            left: self.left.get_untracked(),
-            right: self.right.get_untracked(),
-            diagram: self.diagram.get_untracked(),
-            console: self.console.get_untracked(),
-        }
+        OpenPanels { tab: self.tab.get_untracked(), height: self.height.get_untracked() }
     }
 }

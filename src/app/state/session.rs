@@ -98,6 +98,7 @@ mod tests {
     use codee::{Decoder, Encoder};
 
     use super::*;
+    use crate::app::state::panels::DrawerTab;
     use crate::lesson::link::SceneRef;
 
     fn link() -> Link {
@@ -105,7 +106,7 @@ mod tests {
     }
 
     fn session(position: u64) -> SavedSession {
-        let panels = OpenPanels { right: true, ..OpenPanels::default() };
+        let panels = OpenPanels { tab: Some(DrawerTab::Wire), height: Some(40) };
         SavedSession::new(&link(), position, panels, Some(&Entity::Cluster(1)))
     }
 

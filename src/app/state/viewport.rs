@@ -32,6 +32,11 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
         if hints.width < 1.0 || hints.height < 1.0 {
             return;
         }
+        // Menus end there, so that they do not cover the caption.
+        if let Some(body) = document().body() {
+            let bottom = format!("{}px", stage.get_bounding_client_rect().bottom());
+            let _ = web_sys::HtmlElement::style(&body).set_property("--stage-bottom", &bottom);
+        }
         if let Some(diagram) = diagram.get_untracked() {
             hints.diagram_width = f64::from(diagram.client_width());
             hints.diagram_height = f64::from(diagram.client_height());
@@ -54,6 +59,7 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
     Effect::new(move |_| {
         clusters.get();
         player.presenting.track();
+        player.drawer_tab.track();
         request_animation_frame(measure);
     });
     for element in [stage, diagram] {

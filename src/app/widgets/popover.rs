@@ -1,11 +1,13 @@
-//! Panels that open above their button: the legend, the list of branches. Escape and a press anywhere else
-//! close them.
+//! Panels that open at their button: the menus of header and playback bar. Escape closes them, and so does a
+//! press anywhere else, or leaving them with Tab.
 
 use leptos::ev;
 use leptos::html::Details;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::JsCast;
+
+use crate::app::browser::dom::query;
 
 /// A button with the panel that it opens.
 #[component]
@@ -43,13 +45,19 @@ pub(crate) fn Popover(
             close();
         }
     });
-    let _ = use_event_listener(window(), ev::pointerdown, move |event| {
+    let close_if_outside = move |event: &web_sys::Event| {
         let Some(details) = details.get_untracked().filter(|details| details.open()) else {
             return;
         };
         let target = event.target().and_then(|target| target.dyn_into::<web_sys::Node>().ok());
         if !details.contains(target.as_ref()) {
             details.set_open(false);
+        }
+    };
+    let _ = use_event_listener(window(), ev::pointerdown, move |event| close_if_outside(&event));
+    let _ = use_event_listener(window(), ev::keyup, move |event| {
+        if event.key() == "Tab" {
+            close_if_outside(&event);
         }
     });
     view! {
@@ -71,4 +79,15 @@ pub(crate) fn Popover(
             <div class="popover__panel">{children()}</div>
         </details>
     }.into_any()
+}
+
+/// Opens the popover of this class and focuses its button, or closes it. Any other one closes.
+pub(crate) fn toggle(class: &str) {
+    if let Some(other) = query::<web_sys::Element>(&format!(".popover[open]:not(.{class})")) {
+        let _ = other.remove_attribute("open");
+    }
+    if let Some(button) = query::<web_sys::HtmlElement>(&format!(".popover.{class} > summary")) {
+        button.click();
+        let _ = button.focus();
+    }
 }

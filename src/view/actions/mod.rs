@@ -1,11 +1,13 @@
 //! The actions that the page offers for the selected thing, and the commands that they stand for.
 
 pub(crate) mod add_app;
+pub mod add_menu;
 pub(crate) mod arguments;
 pub(crate) mod buttons;
 pub mod cut;
 pub(crate) mod fault_levels;
 pub mod faults;
 pub(crate) mod link_sliders;
+pub mod quick_faults;
 pub mod run_until;
 pub mod table;

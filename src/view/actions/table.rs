@@ -73,6 +73,12 @@ pub const ACTIONS: &[MenuAction] = &[
     ),
     action(
         AppliesTo::Place,
+        "Create work queue",
+        "stream add ?{new:TASKS} --subjects=?{new:tasks}.> --retention=work --storage=? \
+         --replicas=?{replicas} --defaults",
+    ),
+    action(
+        AppliesTo::Place,
         "Create bucket",
         "kv add ?{new:settings} --history=?5 --ttl=? --replicas=?{replicas} --storage=?",
     ),
@@ -209,6 +215,15 @@ pub const ACTIONS: &[MenuAction] = &[
 
 const PUBLISH: &str =
     "pub ?{subject} ?{text} --header.Nats-Msg-Id=? --header=? --count=? --jetstream";
+
+/// Returns whether a line is run for its output, and not for what it changes on the stage.
+pub fn is_query(line: &str) -> bool {
+    const VERBS: [&str; 11] = [
+        "get", "history", "info", "ls", "next", "report", "request", "sub", "view", "watch", "help",
+    ];
+    let words = line.split(' ').filter(|word| *word != "nats" && !word.ends_with('>'));
+    words.take(2).any(|word| VERBS.contains(&word))
+}
 
 /// Returns the kinds of a thing. All holes in the lines of a kind have a value.
 fn kinds(world: &World, entity: &Entity) -> &'static [AppliesTo] {

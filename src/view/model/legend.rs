@@ -2,7 +2,6 @@
 //! what is visible.
 
 use crate::view::base::palette::Token;
-use crate::view::base::traffic_class::Class;
 
 use super::{CellKind, LinkState, Stage, UpState};
 
@@ -130,28 +129,6 @@ impl Sign {
     }
 }
 
-/// An entry of the legend.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Entry {
-    /// A kind of traffic.
-    Traffic(Class),
-    /// A sign.
-    Sign(Sign),
-}
-
-/// The entries in the line under the stage, from the left: as many as there is room for.
-const LINE: [Entry; 9] = [
-    Entry::Traffic(Class::Publish),
-    Entry::Traffic(Class::Ack),
-    Entry::Sign(Sign::Leader),
-    Entry::Sign(Sign::ClusterLeader),
-    Entry::Sign(Sign::Copy),
-    Entry::Traffic(Class::Deliver),
-    Entry::Traffic(Class::Mirror),
-    Entry::Traffic(Class::Replicate),
-    Entry::Traffic(Class::Rejection),
-];
-
 /// The legend of a stage.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Legend {
@@ -182,16 +159,6 @@ impl Legend {
         let subjects = tones.into_iter().map(|(tone, subjects)| (tone, named(subjects))).collect();
         Self { signs, subjects }
     }
-
-    /// Returns the entries of the line under the stage, the most informative first, with the shown
-    /// classes of traffic.
-    pub fn line(&self, shown: impl Fn(Class) -> bool) -> Vec<Entry> {
-        let is_there = |entry: &Entry| match entry {
-            Entry::Traffic(class) => shown(*class),
-            Entry::Sign(sign) => self.signs.contains(sign),
-        };
-        LINE.into_iter().filter(is_there).collect()
-    }
 }
 
 #[cfg(test)]
@@ -206,10 +173,8 @@ mod tests {
     fn it_explains_what_is_on_the_stage() {
         let mut player = Player::new(World::new(one_order()).unwrap());
         let legend = player.view_model().stage.legend.clone();
-        let line = legend.line(|_| true);
         for sign in [Sign::Leader, Sign::ClusterLeader, Sign::Copy] {
-            let place = line.iter().position(|entry| *entry == Entry::Sign(sign));
-            assert!(place.is_some_and(|place| place < 5), "{sign:?} {line:?}");
+            assert!(legend.signs.contains(&sign), "{sign:?}");
         }
         assert!(!legend.signs.contains(&Sign::Dead) && !legend.signs.contains(&Sign::Marker));
         let process = "us-east/n1".to_owned();

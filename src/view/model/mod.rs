@@ -45,7 +45,7 @@ pub use inspection::{
     Action, ActionKind, Badge, EntryCell, Fact, Inspection, KnobPanel, KnobRow, LogMark, LogRow,
     Reason, Row, Section, ShownAs, Stat, StoredEntry, StripCell, StripState, Tab,
 };
-pub use legend::{Entry, Legend, Sign};
+pub use legend::{Legend, Sign};
 pub use link::{LinkKind, LinkLine, LinkState};
 pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS};
 pub use motion::{Motion, Packet, Pulse};

@@ -71,20 +71,16 @@ pub enum Icon {
     Theme,
     /// A branch.
     Branch,
-    /// A book.
-    Book,
     /// An arrow out of a box.
     Share,
     /// Skipped.
     Skip,
-    /// Upwards.
-    Up,
-    /// A panel at the left.
-    Left,
-    /// A panel at the right.
-    Right,
-    /// A diagram below.
-    Below,
+    /// A stream: a row of cells.
+    Stream,
+    /// A work queue: a list.
+    Queue,
+    /// A key-value bucket: a key.
+    Key,
     /// Three dots: more.
     More,
 }
@@ -124,15 +120,11 @@ impl Icon {
             Self::Close => "M4 4l8 8M12 4l-8 8",
             Self::Copy => "M5 5h8v9H5zM3 11V2h8",
             Self::Theme => "M8 2.5a5.5 5.5 0 1 0 0 11zM8 2.5v11",
-            Self::Book => {
-                "M8 4c-2-1.5-4-1.5-6-1v9.5c2-.5 4-.5 6 1 2-1.5 4-1.5 6-1V3c-2-.5-4-.5-6 1zM8 4v9.5"
-            }
             Self::Share => "M6 4H3v9h9v-3M9 2.5h4.5V7M13 3L7 9",
             Self::Skip => "M2 4l5 4-5 4zM8 4l5 4-5 4z",
-            Self::Up => "M3.5 10L8 5.5l4.5 4.5",
-            Self::Left => "M2 3h12v10H2zM6.5 3v10",
-            Self::Right => "M2 3h12v10H2zM9.5 3v10",
-            Self::Below => "M2 3h12v10H2zM2 8.5h12",
+            Self::Stream => "M1.5 5h13v6h-13zM6 5v6M10 5v6",
+            Self::Queue => "M6 4h8M6 8h8M6 12h8M2.5 4h.01M2.5 8h.01M2.5 12h.01",
+            Self::Key => "M4.5 5a3 3 0 1 0 0 6 3 3 0 0 0 0-6M7.5 8h7v3M11.5 8v2",
             Self::More => "M3 8h.01M8 8h.01M13 8h.01",
             Self::Branch => "M5 3v10M5 9c5 0 6-2 6-5M5 3h.01M11 4h.01M5 13h.01",
         }

@@ -5,13 +5,18 @@ use crate::client::kv::{Bucket, Op, OpKind};
 use crate::client::{Behaviour, Call};
 use crate::kernel::Span;
 
-use super::{ClientSpec, Role, Scene, Topology, app, client, does};
+use super::{ClientSpec, FirstAction, FirstStep, Role, Scene, Topology, app, client, does};
 
 pub(super) const SCENE: Scene = Scene {
     name: "config-bucket",
     title: "A configuration bucket",
     about: "The bucket config is the stream KV_config. Every key is a subject, and every revision is \
             a message. The service api watches db.> and sees every change. admin and deploy write.",
+    first_step: FirstStep {
+        label: "Change db.host",
+        hint: "and see api get the new value.",
+        action: FirstAction::Publish("admin"),
+    },
     tries: &[
         "Press Publish on admin. db.host gets a new revision, and api sees it.",
         "Press Stream on the card to see the messages that the bucket is made of.",

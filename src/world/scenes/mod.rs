@@ -32,10 +32,34 @@ pub struct Scene {
     pub title: &'static str,
     /// Its description, in two sentences.
     pub about: &'static str,
+    /// The one thing to try on arrival.
+    pub first_step: FirstStep,
     /// Things to try, in order.
     pub tries: &'static [&'static str],
     /// Its topology.
     pub topology: fn() -> Topology,
+}
+
+/// The first thing to try in a scene: a button, and a few words on what to look for.
+#[derive(Debug, Clone, Copy)]
+pub struct FirstStep {
+    /// The text of the button.
+    pub label: &'static str,
+    /// The words beside it.
+    pub hint: &'static str,
+    /// What the button does.
+    pub action: FirstAction,
+}
+
+/// The action of a scene's first step.
+#[derive(Debug, Clone, Copy)]
+pub enum FirstAction {
+    /// Lets time run.
+    Play,
+    /// Presses *Publish* on the application of this name.
+    Publish(&'static str),
+    /// Runs this line of the console.
+    Command(&'static str),
 }
 
 /// All scenes; the first is the default.

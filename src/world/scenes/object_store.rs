@@ -3,7 +3,7 @@
 use crate::client::object::{BucketConfig, Content, ObjectMeta, Op, OpKind};
 use crate::client::{Call, Draft};
 
-use super::{Role, Scene, Topology, client, does};
+use super::{FirstAction, FirstStep, Role, Scene, Topology, client, does};
 
 pub(super) const SCENE: Scene = Scene {
     name: "object-store",
@@ -11,6 +11,11 @@ pub(super) const SCENE: Scene = Scene {
     about: "The object store assets is the stream OBJ_assets with three replicas. An object is a row \
             of chunks and one meta message that describes it. One upload was interrupted: its chunks \
             are still there, but they belong to no object.",
+    first_step: FirstStep {
+        label: "Store a file",
+        hint: "and see its chunk arrive first.",
+        action: FirstAction::Command("object put assets notes.txt --text Hello"),
+    },
     tries: &[
         "Select the card. Which server has which chunk?",
         "Add an object: `nats object put assets notes.txt --text Hello`. The chunk comes first, then the meta message.",

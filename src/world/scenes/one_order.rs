@@ -2,7 +2,7 @@
 
 use crate::client::Call;
 
-use super::{ClientSpec, Role, Scene, Setup, Topology, api, client};
+use super::{ClientSpec, FirstAction, FirstStep, Role, Scene, Setup, Topology, api, client};
 
 pub(super) const SCENE: Scene = Scene {
     name: "one-order",
@@ -10,11 +10,16 @@ pub(super) const SCENE: Scene = Scene {
     about: "Three servers keep the stream ORDERS. Publish an order and watch all of its messages: to \
             a server, to the stream's leader, to the other replicas, back as an ack, and on to the \
             subscribers.",
+    first_step: FirstStep {
+        label: "Publish an order",
+        hint: "and follow it into the stream.",
+        action: FirstAction::Publish("checkout"),
+    },
     tries: &[
-        "Press Publish on checkout, or type the command below.",
-        "Step back with ← and forward with →, or drag the slider.",
+        "Press Publish on checkout, and follow the order.",
+        "Step back with ← and forward with →, or click the timeline.",
         "Kill the leader while an order is on its way. What answer does checkout get?",
-        "Add a publisher, set Retries to 1, and press Lose its next ack. Why is one order there twice?",
+        "Add a publisher, set Retries to 1, then open Faults and press Lose its next ack. Why is one order there twice?",
         "Click anything to see what it knows, and why it did something.",
     ],
     topology: one_order,

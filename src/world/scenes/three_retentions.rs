@@ -4,7 +4,7 @@ use crate::client::Behaviour;
 use crate::client::behaviour::{Publisher, Worker};
 use crate::kernel::Span;
 
-use super::{Role, Scene, Topology, api, app, client, consumer_request};
+use super::{FirstAction, FirstStep, Role, Scene, Topology, api, app, client, consumer_request};
 
 pub(super) const SCENE: Scene = Scene {
     name: "three-retentions",
@@ -12,6 +12,11 @@ pub(super) const SCENE: Scene = Scene {
     about: "The shop publishes every order to three streams, which keep messages by different rules. \
             LIMITS keeps the last ten. INTEREST keeps an order until both billing and mail have \
             acknowledged it. WORK keeps it until one worker has acknowledged it.",
+    first_step: FirstStep {
+        label: "Start the shop",
+        hint: "and see which stream grows.",
+        action: FirstAction::Play,
+    },
     tries: &[
         "Press Play. Which stream grows, and which is almost always empty?",
         "Switch off mail: INTEREST grows. What does WORK do when you switch off both packers?",

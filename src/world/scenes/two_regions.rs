@@ -5,17 +5,24 @@ use crate::client::{Behaviour, Call};
 use crate::kernel::{LinkSpec, Span};
 use crate::world::{Cluster, ClusterLink};
 
-use super::{ClientSpec, Role, Scene, Setup, Topology, api, app, client, does};
+use super::{
+    ClientSpec, FirstAction, FirstStep, Role, Scene, Setup, Topology, api, app, client, does,
+};
 
 pub(super) const SCENE: Scene = Scene {
     name: "two-regions",
     title: "Two regions, one ocean",
     about: "us-east keeps ORDERS, and eu-west keeps a mirror of it. Each region is a JetStream domain \
             of its own. Leaf links with a latency of 45 ms connect them.",
+    first_step: FirstStep {
+        label: "Publish an order",
+        hint: "and follow it across the ocean.",
+        action: FirstAction::Publish("checkout"),
+    },
     tries: &[
         "Press Publish on checkout and follow the order across the ocean into the mirror.",
         "Press Publish on web in eu-west. The order crosses the ocean, and so does its ack.",
-        "Press Cut us-east–eu-west, publish an order, then press Heal all. The mirror catches up.",
+        "Open Faults and press Cut us-east–eu-west. Publish an order, then heal the link. The mirror catches up.",
         "Select a leaf link to see which subjects each side wants.",
     ],
     topology: two_regions,

@@ -12,7 +12,7 @@ use crate::nats::api::{Discard, External, Retention, Storage, SubjectTransform};
 use crate::nats::go_json::is_default;
 use crate::world::{Cluster, ClusterLink};
 
-use super::{ClientSpec, Role, Scene, Setup, Topology, app, client};
+use super::{ClientSpec, FirstAction, FirstStep, Role, Scene, Setup, Topology, app, client};
 
 pub(super) const SCENE: Scene = Scene {
     name: "whole-picture",
@@ -21,11 +21,16 @@ pub(super) const SCENE: Scene = Scene {
             orders of the other two, and analytics collects all of them in one stream. The bucket \
             config and the object store assets of us-east are mirrored everywhere. Leaf links connect \
             the regions, but do not carry orders.> and tasks.>.",
+    first_step: FirstStep {
+        label: "Start the shops",
+        hint: "and see their orders reach every region.",
+        action: FirstAction::Play,
+    },
     tries: &[
         "Press Play. Every order is stored in its own region, then copied to two mirrors and to ORDERS-GLOBAL.",
         "Unfold a region (the arrows next to its name) to see its servers, streams and apps.",
         "Select a leaf link. It does not carry orders.> and tasks.>. What would happen if it did?",
-        "Take a whole region down: fault dark ap-south. Which of its data do the others have? Then press Heal all.",
+        "Take a whole region down: `fault dark ap-south`. Which of its data do the others have? Then open Faults and press Heal all.",
         "Type at another region's console: `cli-eu-west> nats kv put config db.host mine`. Who stores the value?",
     ],
     topology: whole_picture,

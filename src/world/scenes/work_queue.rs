@@ -4,7 +4,7 @@ use crate::client::Behaviour;
 use crate::client::behaviour::{Publisher, Worker};
 use crate::kernel::Span;
 
-use super::{Role, Scene, Topology, api, app, client};
+use super::{FirstAction, FirstStep, Role, Scene, Topology, api, app, client};
 
 pub(super) const SCENE: Scene = Scene {
     name: "work-queue",
@@ -12,6 +12,11 @@ pub(super) const SCENE: Scene = Scene {
     about: "The shop publishes tasks to TASKS, a work queue with three replicas. Three workers share \
             one consumer. Each task goes to one of them, and leaves the stream when that worker \
             acknowledges it.",
+    first_step: FirstStep {
+        label: "Start the shop",
+        hint: "and follow a task to its worker.",
+        action: FirstAction::Play,
+    },
     tries: &[
         "Press Play and follow one task: from the shop to the stream, to a worker, and out.",
         "Select a worker and set Work takes to 5s. Who gets the tasks now?",

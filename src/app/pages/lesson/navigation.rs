@@ -2,21 +2,18 @@
 
 use leptos::prelude::*;
 
-use crate::lesson::index::{DEMOS, Entry, LAST_LESSON};
+use crate::lesson::index::{Entry, LAST_LESSON};
 use crate::view::model::lesson::NextStep;
 use crate::view::{LessonCommand, PlayerCommand};
 
-use super::CurrentLesson;
 use super::text::go_to_open_part;
+use super::{CurrentLesson, is_at_rest};
 use crate::app::browser::dom::query;
 use crate::app::browser::url_options::is_framed;
 use crate::app::state::catalog;
 use crate::app::state::handle::PlayerHandle;
+use crate::app::state::lesson_loader::LessonLoader;
 use crate::app::state::progress::{LessonProgress, ProgressStore};
-
-/// The link to the next lesson, if this one is over and its last moment is shown.
-const OVER: &str = ".lesson:not(:has(.moment:not(.past), .time__side.playing)) \
-     .way.onward:not(.free) [data-testid=next-lesson]";
 
 /// The bar below the text.
 #[component]
@@ -148,18 +145,9 @@ fn end_bar(player: PlayerHandle, following: Option<Option<Entry>>) -> impl IntoV
 }
 
 /// Follows the link to the next lesson, if this one is over. Returns whether it does.
-pub(crate) fn go_to_next_lesson() -> bool {
-    query::<web_sys::HtmlElement>(OVER).map(|link| link.click()).is_some()
-}
-
-/// Returns to the demonstration from which [`go_to_next_lesson`] led here, if this one is at its beginning.
-/// Returns whether it does.
-pub(crate) fn go_to_previous_demo(player: PlayerHandle) -> bool {
-    let step = player.model.with_untracked(|model| model.lesson.as_ref().map(|view| view.step));
-    let before = document().referrer();
-    let before = before.split_once("lesson=").map(|(_, name)| name);
-    let came_from_one = before.is_some_and(|name| name.starts_with(DEMOS.trim_end_matches('/')));
-    step == Some(0) && came_from_one && window().history().is_ok_and(|pages| pages.back().is_ok())
+pub(crate) fn go_to_next_lesson(player: PlayerHandle) -> bool {
+    let link = query::<web_sys::HtmlElement>("[data-testid=next-lesson]");
+    link.filter(|_| is_at_rest(&player.model.read_untracked())).map(|link| link.click()).is_some()
 }
 
 /// Returns the link to the next lesson, once it is known.
@@ -171,7 +159,16 @@ fn next_lesson_link(following: Option<Option<Entry>>) -> AnyView {
                 ..=LAST_LESSON => format!("Next: {}. {}", next.order, next.title),
                 _ => format!("Next: {}", next.title),
             };
-            view! { <a class="btn pri" data-testid="next-lesson" href=catalog::address(&next.file)>{name}</a> }.into_any()
+            let (player, loader) =
+                (expect_context::<PlayerHandle>(), expect_context::<LessonLoader>());
+            let address = catalog::address(&next.file);
+            let follow = move |event: web_sys::MouseEvent| {
+                if player.presenting.get_untracked() {
+                    event.prevent_default();
+                    loader.go_on(next.file.clone());
+                }
+            };
+            view! { <a class="btn pri" data-testid="next-lesson" href=address on:click=follow>{name}</a> }.into_any()
         }
         // In a frame, the host page decides what comes next.
         Some(None) if is_framed() => ().into_any(),

@@ -9,13 +9,12 @@ use crate::view::{LessonCommand, PlayerCommand};
 use super::{CurrentLesson, LessonPanels};
 use crate::app::panels::caption::sentence;
 use crate::app::panels::playback_bar::{PlaybackBar, button};
-use crate::app::stage::legend::LegendButton;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::widgets::icon::Icon;
 
 /// The caption.
 #[component]
-pub(super) fn Story(
+pub(crate) fn Story(
     /// The lesson.
     lesson: CurrentLesson,
 ) -> impl IntoView {
@@ -52,10 +51,13 @@ fn opening(lesson: &LessonView) -> String {
 
 /// The timeline of the important moments, with the buttons to go from one to the other.
 #[component]
-pub(super) fn Moments() -> impl IntoView {
+pub(crate) fn Moments() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let opened = expect_context::<LessonPanels>();
-    let toggle = move |_| opened.details.update(|details| *details = !*details);
+    let toggle = move |_| {
+        opened.details.update(|details| *details = !*details);
+        player.dispatch(PlayerCommand::ShowDetails(opened.details.get_untracked()));
+    };
     let playing = Memo::new(move |_| {
         !opened.details.get()
             && player.model.read().highlights.as_ref().is_some_and(|highlights| highlights.playing)
@@ -67,7 +69,6 @@ pub(super) fn Moments() -> impl IntoView {
             // While something is being shown, the button that skips it replaces the tools.
             <div class="time__side" class:playing=move || playing.get()>
                 <div class="time__tools">
-                    {move || (!opened.details.get()).then(|| view! { <LegendButton/> })}
                     <button
                         type="button"
                         class="btn ghost time__details"

@@ -11,7 +11,7 @@ use crate::view::model::lesson::{LessonItem, LessonView, NextStep};
 use super::code::CodePanel;
 use super::navigation::Ending;
 use super::{CurrentLesson, parts};
-use crate::app::browser::dom::query;
+use crate::app::browser::dom::{closest, query};
 use crate::app::state::handle::PlayerHandle;
 
 /// The distance between a part that is scrolled to and the edge, in pixels.
@@ -120,8 +120,18 @@ fn part(
         let is_old = view.items.iter().skip(n + 1).any(wants);
         Some((view.items.get(n)?.clone(), is_old))
     });
+    // An answer replaces the buttons of a question or a task; the part around them stays and takes the focus.
+    let keep_focus = move |event: web_sys::MouseEvent| {
+        let part =
+            closest(&event, ".choice, .sheet .btn.ghost").and_then(|_| closest(&event, ".part"));
+        if let Some(part) = part.and_then(|part| part.dyn_into::<web_sys::HtmlElement>().ok()) {
+            let options = web_sys::FocusOptions::new();
+            options.set_prevent_scroll(true);
+            let _ = part.focus_with_options(&options);
+        }
+    };
     view! {
-        <div class="part" class:here=move || here.get() == Some(n)>
+        <div class="part" class:here=move || here.get() == Some(n) tabindex="-1" on:click:capture=keep_focus>
             {move || item.get().map(|(item, is_old)| parts::draw(player, item, is_old))}
         </div>
     }

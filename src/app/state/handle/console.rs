@@ -5,10 +5,12 @@ use leptos::prelude::*;
 
 use crate::console::{Entry, Output};
 use crate::lesson::link::{Link, SceneRef};
+use crate::view::actions::table::is_query;
 use crate::view::{Entity, PlayerCommand};
 use crate::world::{Topology, World};
 
 use super::{PlayerHandle, PlayerState};
+use crate::app::state::panels::DrawerTab;
 
 impl PlayerHandle {
     /// Runs a line of the console.
@@ -21,9 +23,11 @@ impl PlayerHandle {
         self.refresh();
     }
 
-    /// Runs a line that was not typed, and shows the console with it.
+    /// Runs a line that was not typed, and opens the console if the line is run for its output.
     pub(crate) fn run_line(self, line: &str) {
-        self.console_open.set(true);
+        if is_query(line) {
+            self.drawer_tab.set(Some(DrawerTab::Console));
+        }
         self.enter_line(line);
     }
 

@@ -10,11 +10,10 @@ use crate::view::{Player, PlayerCommand, SavedLesson};
 use crate::world::TopologyError;
 
 use super::PlayerHandle;
-use crate::app::browser::url_options::is_revisit;
 use crate::app::state::progress::LessonProgress;
 
 impl PlayerHandle {
-    /// Opens a lesson in place of the current world: as this tab has saved it, else at the place of a shared
+    /// Opens a lesson in place of the current world: as it was saved, else at the place of a shared
     /// session, else at the step that the learner has reached.
     pub(crate) fn open_lesson(
         self,
@@ -25,11 +24,7 @@ impl PlayerHandle {
     ) -> Result<(), TopologyError> {
         let scene = SceneRef::Own(Box::new(lesson.initial_topology()?));
         let lesson = Arc::new(lesson);
-        // A link to a finished lesson leads to its beginning.
-        let continues = is_revisit() || matches!(progress, Some(LessonProgress::Reached { .. }));
-        if let Some(player) =
-            saved.filter(|_| continues).and_then(|saved| Player::reopen(&lesson, &saved))
-        {
+        if let Some(player) = saved.and_then(|saved| Player::reopen(&lesson, &saved)) {
             self.replace_player(scene, player);
         } else if let Some(link) = link {
             self.resume_lesson(lesson, scene, &link)?;

@@ -22,6 +22,7 @@ use crate::world::scenes::{self, Scene};
 use crate::world::{Input, TopologyError};
 
 use super::initial_world::InitialWorld;
+use super::panels::DrawerTab;
 use super::session::SavedSession;
 use crate::app::browser::url_options::{UrlOptions, was_presenting};
 
@@ -53,8 +54,8 @@ pub(crate) struct PlayerHandle {
     pub(crate) asked_for_fullscreen: RwSignal<bool>,
     /// A command that was started elsewhere on the page, to be completed in the console.
     pub(crate) prompt: RwSignal<Option<String>>,
-    /// True if the console's output is shown.
-    pub(crate) console_open: RwSignal<bool>,
+    /// The open tab of the drawer, so that a command can show its output.
+    pub(crate) drawer_tab: RwSignal<Option<DrawerTab>>,
     /// Files that were dropped on a store on the stage, for the panel of that store.
     pub(crate) dropped_files: RwSignal<Option<(Entity, web_sys::FileList)>, LocalStorage>,
     state: StoredValue<PlayerState, LocalStorage>,
@@ -79,7 +80,7 @@ impl PlayerHandle {
             presenting: RwSignal::new(was_presenting().unwrap_or(options.present)),
             asked_for_fullscreen: RwSignal::new(false),
             prompt: RwSignal::new(None),
-            console_open: RwSignal::new(false),
+            drawer_tab: RwSignal::new(None),
             dropped_files: RwSignal::new_local(None),
             state: StoredValue::new_local(state),
         })

@@ -1,0 +1,56 @@
+//! The menu *Add*: streams, buckets and object stores through their forms, applications with a click.
+
+use leptos::prelude::*;
+
+use crate::view::actions::add_menu::{AddEntry, Adds, GROUPS, cluster_action};
+use crate::view::{Entity, PlayerCommand};
+
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::overlays::Overlays;
+use crate::app::widgets::icon::Icon;
+use crate::app::widgets::popover::Popover;
+
+/// The button with its menu. An application is added near the selected thing, with settings that suit it.
+#[component]
+pub(crate) fn AddMenu() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let overlays = expect_context::<Overlays>();
+    let done = RwSignal::new(0);
+    let add = move |adds: Adds| {
+        done.update(|n| *n += 1);
+        match adds {
+            Adds::App(kind) => player.dispatch(PlayerCommand::AddApp(kind)),
+            // The menu takes the focus to its button first, then the form takes it from there.
+            Adds::Action(label) => request_animation_frame(move || {
+                if let Some(action) = cluster_action(label) {
+                    overlays.start_action(player, action, &Entity::Cluster(0));
+                }
+            }),
+        }
+    };
+    let item = move |&AddEntry { name, about, icon, adds }: &AddEntry| {
+        view! {
+            <button type="button" class="add__item" on:click=move |_| add(adds)>
+                {icon.view()}
+                <b>{name}</b>
+                " "
+                <small>{about}</small>
+            </button>
+        }
+    };
+    let group = move |(title, entries): (&'static str, &'static [AddEntry])| {
+        view! {
+            <div role="group" aria-label=title>
+                <p class="kick" aria-hidden="true">{title}</p>
+                {entries.iter().map(item).collect_view()}
+            </div>
+        }
+    };
+    let button = view! { {Icon::Heal.view()}<span>"Add"</span> };
+    view! {
+        <Popover class="menu-button add" button=button.into_any() done>
+            {GROUPS.into_iter().map(group).collect_view()}
+        </Popover>
+    }
+    .into_any()
+}

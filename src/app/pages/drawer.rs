@@ -1,0 +1,196 @@
+//! The drawer below the playback bar. Only its open tab exists in the document, so the others cost nothing.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+
+use crate::app::browser::dom::query;
+use crate::app::browser::screen::Screen;
+use crate::app::panels::console::Console;
+use crate::app::panels::diagram::Diagram;
+use crate::app::panels::legend::Legend;
+use crate::app::panels::wire::Wire;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::panels::{DrawerTab, Panels};
+use crate::app::widgets::icon::Icon;
+
+/// The least and the greatest height of a tab's contents, in percent of the window's.
+const HEIGHTS: (u8, u8) = (12, 70);
+/// The height until the user changes it.
+const USUAL_HEIGHT: u8 = 30;
+/// The same where there is little room: in a small window, or beside a lesson.
+const LOW_HEIGHT: u8 = 23;
+/// The change of the height by an arrow key.
+const KEY_STEP: f64 = 5.0;
+
+/// The row of tabs, and the contents of the open one.
+#[component]
+pub(super) fn Drawer(
+    /// The element around the sequence diagram, which is laid out for its size.
+    diagram: NodeRef<Div>,
+) -> impl IntoView {
+    let screen = expect_context::<Screen>();
+    let player = expect_context::<PlayerHandle>();
+    let panels = expect_context::<Panels>();
+    let open = Memo::new(move |_| panels.tab.get());
+    Effect::new(move |_| {
+        if player.prompt.with(Option::is_some) {
+            panels.show_tab(DrawerTab::Console);
+        }
+    });
+    let in_lesson = Memo::new(move |_| player.model.read().lesson.is_some());
+    let height = Memo::new(move |_| {
+        let beside_task = in_lesson.get() && open.get() == Some(DrawerTab::Console);
+        let usual = if screen.is_small() || beside_task { LOW_HEIGHT } else { USUAL_HEIGHT };
+        panels.height.get().unwrap_or(usual)
+    });
+    let contents = move |tab| match tab {
+        DrawerTab::Results => ().into_any(),
+        DrawerTab::Sequence => {
+            view! { <div class="diagram" node_ref=diagram><Diagram/></div> }.into_any()
+        }
+        DrawerTab::Wire => view! { <Wire/> }.into_any(),
+        DrawerTab::Console => view! { <Console/> }.into_any(),
+        DrawerTab::Legend => view! { <Legend/> }.into_any(),
+    };
+    let is_open = Memo::new(move |_| open.get().is_some());
+    let close = move |_| {
+        open.get_untracked().into_iter().for_each(focus_tab);
+        panels.tab.set(None);
+    };
+    view! {
+        <section class="drawer" aria-label="Drawer">
+            {move || is_open.get().then(|| view! { <Splitter height/> })}
+            <div class="drawer__row">
+                <div class="drawer__tabs" role="tablist" aria-label="Drawer">
+                    {DrawerTab::ALL.iter().map(|&tab| view! { <Tab tab/> }).collect_view()}
+                </div>
+                <button
+                    type="button"
+                    class="btn ghost"
+                    aria-label="Close the drawer"
+                    title="Close the drawer"
+                    hidden=move || !is_open.get()
+                    on:click=close
+                >
+                    {Icon::Close.view()}
+                </button>
+            </div>
+            {move || {
+                let tab = open.get()?;
+                Some(view! {
+                    <div
+                        class="drawer__panel"
+                        role="tabpanel"
+                        tabindex="0"
+                        aria-labelledby=tab_id(tab)
+                        style:height=move || format!("{}vh", height.get())
+                    >
+                        {contents(tab)}
+                    </div>
+                })
+            }}
+        </section>
+    }
+    .into_any()
+}
+
+fn tab_id(tab: DrawerTab) -> String {
+    format!("tab-{}", tab.name().to_lowercase())
+}
+
+fn focus_tab(tab: DrawerTab) {
+    if let Some(button) = query::<web_sys::HtmlElement>(&format!("#{}", tab_id(tab))) {
+        let _ = button.focus();
+    }
+}
+
+/// A tab. A press opens it, or closes the drawer; the arrow keys lead to its neighbours.
+#[component]
+fn Tab(tab: DrawerTab) -> impl IntoView {
+    let screen = expect_context::<Screen>();
+    let player = expect_context::<PlayerHandle>();
+    let panels = expect_context::<Panels>();
+    let is_stop = move || panels.tab.get().or_else(|| DrawerTab::ALL.first().copied()) == Some(tab);
+    let press = move |_| {
+        panels.toggle_tab(tab);
+        // Elsewhere, letters are shortcuts. On a phone, the keyboard would cover the output.
+        if panels.tab.get_untracked() == Some(DrawerTab::Console) && !screen.is_phone() {
+            player.prompt.set(Some(String::new()));
+        }
+    };
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        let by = match event.key().as_str() {
+            "ArrowRight" => 1,
+            "ArrowLeft" => DrawerTab::ALL.len() - 1,
+            _ => return,
+        };
+        event.prevent_default();
+        let from_here = DrawerTab::ALL.iter().cycle().skip_while(|other| **other != tab);
+        from_here.copied().nth(by).into_iter().for_each(focus_tab);
+    };
+    view! {
+        <button
+            type="button"
+            role="tab"
+            id=tab_id(tab)
+            aria-selected=move || (panels.tab.get() == Some(tab)).to_string()
+            tabindex=move || if is_stop() { "0" } else { "-1" }
+            on:click=press
+            on:keydown=on_key
+        >
+            {tab.name()}
+        </button>
+    }
+}
+
+/// The upper edge of the drawer, which is dragged or moved with the arrow keys.
+#[component]
+fn Splitter(
+    /// The height of the open tab, in percent of the window's.
+    height: Memo<u8>,
+) -> impl IntoView {
+    let panels = expect_context::<Panels>();
+    let resize = move |percent: f64| {
+        panels.height.set(Some(percent.round().clamp(HEIGHTS.0.into(), HEIGHTS.1.into()) as u8));
+    };
+    // The pointer's place and the height in pixels when the drag began.
+    let held = StoredValue::new(None::<(i32, i32)>);
+    let begin = move |event: web_sys::PointerEvent| {
+        let Some(panel) = query::<web_sys::Element>(".drawer__panel") else { return };
+        held.set_value(Some((event.client_y(), panel.client_height())));
+        let _ = event_target::<web_sys::Element>(&event).set_pointer_capture(event.pointer_id());
+    };
+    let drag = move |event: web_sys::PointerEvent| {
+        if let Some(((y, pixels), page)) = held.get_value().zip(document().document_element()) {
+            let pixels = f64::from(pixels + y - event.client_y());
+            resize(100.0 * pixels / f64::from(page.client_height().max(1)));
+        }
+    };
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        let now = f64::from(height.get_untracked());
+        resize(match event.key().as_str() {
+            "ArrowUp" => now + KEY_STEP,
+            "ArrowDown" => now - KEY_STEP,
+            "Home" => HEIGHTS.0.into(),
+            "End" => HEIGHTS.1.into(),
+            _ => return,
+        });
+        event.prevent_default();
+    };
+    view! {
+        <div
+            class="drawer__splitter"
+            role="separator"
+            tabindex="0"
+            aria-label="Height of the drawer"
+            aria-valuemin=HEIGHTS.0.to_string()
+            aria-valuemax=HEIGHTS.1.to_string()
+            aria-valuenow=move || height.get().to_string()
+            on:pointerdown=begin
+            on:pointermove=drag
+            on:pointerup=move |_| held.set_value(None)
+            on:pointercancel=move |_| held.set_value(None)
+            on:keydown=on_key
+        ></div>
+    }
+}

@@ -1,0 +1,55 @@
+//! The one layout of sandbox, lesson, talk and embed: stage, caption, playback bar and drawer, one below the
+//! other. A lesson adds its column of text; a talk and an embed differ only in the style sheet.
+
+use leptos::prelude::*;
+
+use super::about_scene::FirstStepHint;
+use super::drawer::Drawer;
+use super::lesson::{LessonColumn, Moments, Story};
+use crate::app::inspector::side_panel::SidePanel;
+use crate::app::panels::caption::Caption;
+use crate::app::panels::playback_bar::PlaybackBar;
+use crate::app::stage::live_region::LiveRegion;
+use crate::app::stage::play_area::PlayArea;
+use crate::app::state::handle::PlayerHandle;
+use crate::app::state::lesson_loader::LessonLoader;
+use crate::app::state::viewport;
+
+/// Everything below the header.
+#[component]
+pub(super) fn Workspace(
+    /// True if failed conditions of a lesson are shown, for its author.
+    author: bool,
+) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let loader = expect_context::<LessonLoader>();
+    let (stage, diagram) = (NodeRef::new(), NodeRef::new());
+    viewport::watch(player, stage, diagram);
+    let lesson = loader.lesson;
+    // Each lesson gets a new column.
+    let column = Memo::new(move |_| {
+        loader.in_lesson.get().then(|| lesson.with(|view| view.as_ref().map(|view| view.order)))
+    });
+    // The place for a new stream suggests a command, which would distract from most steps.
+    let is_guided = Memo::new(move |_| {
+        lesson.with(|view| view.as_ref().is_some_and(|view| !view.panels.console))
+    });
+    provide_context(super::lesson::LessonPanels { details: RwSignal::new(false) });
+    view! {
+        <main class="work" class:guided=is_guided class:loading=move || column.get() == Some(None)>
+            <LiveRegion/>
+            {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
+            <PlayArea stage error=loader.error/>
+            <FirstStepHint/>
+            <SidePanel/>
+            <div class="work__caption">
+                {move || if loader.in_lesson.get() { view! { <Story lesson/> }.into_any() } else { view! { <Caption/> }.into_any() }}
+            </div>
+            <div class="work__bar">
+                {move || if loader.in_lesson.get() { view! { <Moments/> }.into_any() } else { view! { <PlaybackBar/> }.into_any() }}
+            </div>
+            <Drawer diagram/>
+        </main>
+    }
+    .into_any()
+}

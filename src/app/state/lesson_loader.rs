@@ -1,0 +1,112 @@
+//! Loads lessons into the page: the one in the address, and in a talk the demonstrations after it. These
+//! replace each other without a new page, because a new page would end the full screen.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use crate::lesson::link::Link;
+use crate::view::{LessonView, SavedLesson};
+
+use super::handle::PlayerHandle;
+use super::progress::{LessonProgress, ProgressStore};
+use super::{autosave, catalog};
+use crate::app::browser::url_options::{UrlOptions, is_revisit};
+
+/// The current lesson, for the parts of the page.
+pub(crate) type CurrentLesson = Memo<Option<Arc<LessonView>>>;
+
+/// The lesson of the page, as a context.
+#[derive(Clone, Copy)]
+pub(crate) struct LessonLoader {
+    /// The lesson, once it is loaded.
+    pub(crate) lesson: CurrentLesson,
+    /// True if a lesson is shown or being loaded.
+    pub(crate) in_lesson: Memo<bool>,
+    /// The reason why a lesson could not be loaded.
+    pub(crate) error: RwSignal<Option<String>>,
+    /// The lesson's file.
+    file: RwSignal<Option<String>>,
+    /// The demonstrations that led here, the latest last: each with the state in which it was left.
+    earlier: StoredValue<Vec<(String, Option<SavedLesson>)>>,
+    /// The state in which the next lesson opens, if the talk returns to it.
+    returning: StoredValue<Option<SavedLesson>>,
+    player: PlayerHandle,
+}
+
+impl LessonLoader {
+    /// Begins to load the lesson that the address names, if it names one.
+    pub(crate) fn new(player: PlayerHandle, options: &UrlOptions) -> Self {
+        let store = expect_context::<ProgressStore>();
+        // A link that was made in a lesson leads back into it.
+        let link = options.state.as_deref().and_then(|text| Link::decode(text).ok());
+        let link = link.filter(|link| link.lesson.is_some());
+        let place = link.as_ref().and_then(|link| link.lesson.clone());
+        let name = place.map(|place| place.file).or_else(|| options.lesson.clone());
+        let loading = RwSignal::new(name.is_some());
+        let file = name.map(|name| if name.ends_with(".md") { name } else { format!("{name}.md") });
+        let lesson: CurrentLesson = Memo::new(move |_| player.model.read().lesson.clone());
+        let this = Self {
+            lesson,
+            in_lesson: Memo::new(move |_| loading.get() || lesson.with(Option::is_some)),
+            error: RwSignal::new(None),
+            file: RwSignal::new(file),
+            earlier: StoredValue::new(Vec::new()),
+            returning: StoredValue::new(None),
+            player,
+        };
+        Effect::new(move |before: Option<()>| {
+            let Some(file) = this.file.get() else { return };
+            let is_first = before.is_none();
+            let saved = untrack(|| autosave::lesson(player));
+            let link = link.clone().filter(|_| is_first);
+            let returning = this.returning.try_update_value(Option::take).flatten();
+            let progress = store.progress.get_untracked();
+            spawn_local(async move {
+                let opened = catalog::lesson(&file).await.and_then(|lesson| {
+                    let progress = progress.of(lesson.order).filter(|_| is_first);
+                    // A link to a finished lesson leads to its beginning.
+                    let unfinished = matches!(progress, Some(LessonProgress::Reached { .. }));
+                    let saved = saved.filter(|_| is_first && (is_revisit() || unfinished));
+                    player
+                        .open_lesson(lesson, returning.or(saved), link, progress)
+                        .map_err(|why| format!("{file}: {why}."))
+                });
+                this.error.set(opened.err());
+                loading.set(false);
+            });
+        });
+        this
+    }
+
+    /// Goes on to another demonstration.
+    pub(crate) fn go_on(self, file: String) {
+        // A second press comes while it is being loaded.
+        let Some(left) = self.file.get_untracked().filter(|left| *left != file) else { return };
+        self.earlier.update_value(|earlier| earlier.push((left, self.player.save_lesson())));
+        self.show(file);
+    }
+
+    /// Returns to the demonstration before, if this one is at its first step. Returns whether it does.
+    pub(crate) fn go_back(self) -> bool {
+        if self.lesson.with_untracked(|view| view.as_ref().map(|view| view.step)) != Some(0) {
+            return false;
+        }
+        let Some((file, saved)) = self.earlier.try_update_value(Vec::pop).flatten() else {
+            return false;
+        };
+        self.returning.set_value(saved);
+        self.show(file);
+        true
+    }
+
+    /// Loads a lesson, and puts it into the address for a reload.
+    fn show(self, file: String) {
+        if let Ok(history) = window().history() {
+            let state = history.state().unwrap_or_default();
+            let _ = history.replace_state_with_url(&state, "", Some(&catalog::address(&file)));
+        }
+        self.file.set(Some(file));
+    }
+}
