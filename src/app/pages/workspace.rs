@@ -13,6 +13,7 @@ use crate::app::stage::live_region::LiveRegion;
 use crate::app::stage::play_area::PlayArea;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::lesson_loader::LessonLoader;
+use crate::app::state::panels::Panels;
 use crate::app::state::viewport;
 
 /// Everything below the header.
@@ -23,6 +24,7 @@ pub(super) fn Workspace(
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let loader = expect_context::<LessonLoader>();
+    let panels = expect_context::<Panels>();
     let (stage, diagram) = (NodeRef::new(), NodeRef::new());
     viewport::watch(player, stage, diagram);
     let lesson = loader.lesson;
@@ -30,13 +32,14 @@ pub(super) fn Workspace(
     let column = Memo::new(move |_| {
         loader.in_lesson.get().then(|| lesson.with(|view| view.as_ref().map(|view| view.order)))
     });
+    let is_loading = move || column.get() == Some(None);
     // The place for a new stream suggests a command, which would distract from most steps.
     let is_guided = Memo::new(move |_| {
         lesson.with(|view| view.as_ref().is_some_and(|view| !view.panels.console))
     });
     provide_context(super::lesson::LessonPanels { details: RwSignal::new(false) });
     view! {
-        <main class="work" class:guided=is_guided class:loading=move || column.get() == Some(None)>
+        <main class="work" class:guided=is_guided class:loading=is_loading class:reading=panels.text>
             <LiveRegion/>
             {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
             <PlayArea stage error=loader.error/>

@@ -58,7 +58,7 @@ pub(super) fn LessonColumn(
     });
     let rests = Memo::new(move |_| is_at_rest(&player.model.read()));
     view! {
-        <div class="column" class:reading=panels.text class:rests=rests>
+        <div class="column" class:rests=rests>
             <Text lesson author/>
             <Navigation lesson/>
         </div>
