@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use crate::world::what_if::Run;
 use crate::world::{History, KEYFRAME_INTERVAL, TopologyError, World};
 
 use super::model::{Lesson, Part};
@@ -26,6 +27,19 @@ impl Autoplay {
         let world = World::new(lesson.initial_topology()?)?;
         let play = Playthrough::new(Arc::clone(lesson), &world);
         Ok(Self::from(play, world))
+    }
+
+    /// Plays a whole lesson at once, and returns its run.
+    ///
+    /// # Errors
+    /// Why its world is invalid.
+    pub fn whole_run(lesson: &Arc<Lesson>) -> Result<Run, TopologyError> {
+        let mut autoplay = Self::new(lesson)?;
+        let topology = autoplay.history.cursor().topology().clone();
+        while autoplay.advance(&mut |_| {}) {}
+        let history = &autoplay.history;
+        let inputs = history.branches().first().map(|branch| branch.inputs.clone());
+        Ok(Run { topology, inputs: inputs.unwrap_or_default(), end: history.cursor().position() })
     }
 
     /// Continues a lesson from its current place in a world.

@@ -12,6 +12,7 @@ use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use serde::{Deserialize, Serialize, Serializer};
 
 use crate::kernel::{LoggedInput, Time};
+use crate::world::what_if::{Change, Run};
 use crate::world::{Input, Topology, TopologyError, World, scenes};
 
 /// The version of links; this engine also reads the earlier ones, whose digests were computed in another way.
@@ -44,6 +45,24 @@ pub struct Link {
     /// The place in the lesson in which it was made, if any.
     #[serde(rename = "l", skip_serializing_if = "Option::is_none")]
     pub lesson: Option<LessonPosition>,
+    /// The what-if that the session is compared with, if any. The session then ends at `position`.
+    #[serde(rename = "w", skip_serializing_if = "Option::is_none")]
+    pub what_if: Option<LinkedWhatIf>,
+}
+
+/// A what-if in a link. The second run is not in it: the page repeats the first.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LinkedWhatIf {
+    /// The change.
+    #[serde(rename = "c")]
+    pub change: Change,
+    /// True if the changed run is on the stage.
+    #[serde(rename = "b")]
+    pub shows_changed: bool,
+    /// The position that is shown, in the run on the stage.
+    #[serde(rename = "p")]
+    pub position: u64,
 }
 
 /// A place in a lesson.
@@ -134,7 +153,7 @@ impl Link {
         };
         let behind = inputs.iter().take_while(|logged| logged.position < position);
         let inputs = behind.map(delta).collect();
-        Self { scene, inputs, position, digest: String::new(), lesson: None }
+        Self { scene, inputs, position, digest: String::new(), lesson: None, what_if: None }
     }
 
     /// Returns the link to the beginning of the same session, with everything that follows.
@@ -200,13 +219,24 @@ impl Link {
     /// # Errors
     /// The scene is unknown, or its world is invalid.
     pub fn world(&self) -> Result<World, LinkError> {
-        let topology = match &self.scene {
+        Ok(World::new(self.topology()?)?)
+    }
+
+    /// Returns the session up to the position that is shown, as a run.
+    ///
+    /// # Errors
+    /// The scene is unknown.
+    pub fn run(&self) -> Result<Run, LinkError> {
+        Ok(Run { topology: self.topology()?, inputs: self.inputs(), end: self.position })
+    }
+
+    fn topology(&self) -> Result<Topology, LinkError> {
+        match &self.scene {
             SceneRef::Named(name) => {
-                scenes::named(name).ok_or_else(|| LinkError::UnknownScene(name.clone()))?
+                scenes::named(name).ok_or_else(|| LinkError::UnknownScene(name.clone()))
             }
-            SceneRef::Own(topology) => (**topology).clone(),
-        };
-        Ok(World::new(topology)?)
+            SceneRef::Own(topology) => Ok((**topology).clone()),
+        }
     }
 
     /// Returns the inputs, in order.

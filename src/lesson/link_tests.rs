@@ -1,11 +1,14 @@
 //! Links of earlier versions of this code, with every kind of input: each still shows the same.
 
+use std::sync::Arc;
+
 use super::link::{Link, SceneRef};
 use crate::client::behaviour::Source;
 use crate::client::object::Content;
 use crate::client::{Answer, Behaviour, Call, kv, object};
 use crate::console::Session;
 use crate::world::faults::FAULTS;
+use crate::world::what_if::{Repeat, Study};
 use crate::world::{History, Input, World};
 
 /// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
@@ -59,6 +62,17 @@ fn an_old_link_shows_what_it_showed_when_it_was_made() {
         assert_eq!(shown(&world), state, "{text}");
         assert!(link.is_reproduced_by(&world), "another digest: {text}");
         assert_eq!(Link::decode(&link.encode()), Ok(link), "it is written as it is read");
+    }
+}
+
+#[test]
+fn a_what_if_without_a_change_repeats_an_old_link_exactly() {
+    for (text, _) in corpus() {
+        let link = Link::decode(text).unwrap();
+        let script = Arc::new(Study::new(link.run().unwrap()).unwrap().finish());
+        let repeated = Repeat::new(script, None).unwrap().finish();
+        assert_eq!(repeated.world.digest(), open(&link).digest(), "{text}");
+        assert_eq!(repeated.remarks, [], "{text}");
     }
 }
 

@@ -16,6 +16,7 @@ pub mod scenes;
 mod sourcing_view;
 mod topology;
 mod view;
+pub mod what_if;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

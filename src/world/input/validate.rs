@@ -84,7 +84,7 @@ impl World {
     }
 
     /// Returns the process of this name, or all servers of the cluster of this name.
-    pub(super) fn find_all(&self, name: &str) -> Result<Vec<ProcId>, InputError> {
+    pub(in crate::world) fn find_all(&self, name: &str) -> Result<Vec<ProcId>, InputError> {
         match (self.process(name), self.cluster_index(name)) {
             (None, Some(cluster)) => Ok(self.processes_of(cluster).collect()),
             _ if self.topology.links.is_empty() => Ok(vec![self.find("process", name)?]),

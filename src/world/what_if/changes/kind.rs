@@ -1,0 +1,94 @@
+//! The rows of the table of changes.
+
+use std::ops::RangeInclusive;
+
+use crate::kernel::Span;
+use crate::nats::time::parse_duration;
+use crate::world::what_if::run::Run;
+
+use super::plan::Plan;
+
+/// A function that reads a typed value, or says what would be right.
+type Parse = fn(&str) -> Result<u64, String>;
+
+/// A kind of change: a row of the table. Its values are numbers: a count, nanoseconds, or 0 and 1.
+#[derive(Debug)]
+pub struct ChangeKind {
+    /// Its name in share links.
+    pub name: &'static str,
+    /// Its title in the menu.
+    pub title: &'static str,
+    /// The values that the menu offers.
+    pub(super) ready: &'static [u64],
+    /// Returns a value in a word or two: "R1".
+    pub format: fn(u64) -> String,
+    /// Returns the name of a run with a value: "with R1".
+    pub(super) label: fn(u64) -> String,
+    /// Returns a thing that it changes, in words.
+    pub subject: fn(&Run, &str) -> String,
+    /// Reads a typed value; none if there are only the ready ones.
+    pub parse: Option<Parse>,
+    /// Checks that a thing can have a value.
+    pub(super) check: fn(&Run, &str, u64) -> Result<(), String>,
+    /// Shows the visitor each place that sets a value, in the order of time, and changes what it wants.
+    pub(super) visit: fn(&mut Plan, &mut Visitor<'_>),
+}
+
+/// A place that sets a value.
+#[derive(Debug)]
+pub(super) struct Found {
+    pub(super) target: String,
+    pub(super) value: u64,
+    /// The index of the input; none before the run begins.
+    pub(super) action: Option<usize>,
+}
+
+/// Notes the places that set a value, and tells which of them to change.
+#[derive(Debug)]
+pub(super) struct Visitor<'a> {
+    wanted: Option<(&'a str, u64)>,
+    pub(super) found: Vec<Found>,
+}
+
+impl<'a> Visitor<'a> {
+    pub(super) const fn looking() -> Self {
+        Self { wanted: None, found: Vec::new() }
+    }
+
+    pub(super) const fn changing(target: &'a str, value: u64) -> Self {
+        Self { wanted: Some((target, value)), found: Vec::new() }
+    }
+
+    /// Notes a place. Returns the value to put there, if it has to change.
+    pub(super) fn visit(&mut self, target: &str, action: Option<usize>, value: u64) -> Option<u64> {
+        self.found.push(Found { target: target.to_owned(), value, action });
+        self.wanted.filter(|wanted| wanted.0 == target && wanted.1 != value).map(|wanted| wanted.1)
+    }
+}
+
+/// Reads a time, with or without a space before its unit.
+pub(super) fn parse_span(text: &str) -> Result<u64, String> {
+    let span = parse_duration(&text.replace(' ', "").replace("min", "m"));
+    span.ok_or_else(|| "Enter a time with its unit, such as 250 ms or 2 s.".to_owned())
+}
+
+pub(super) fn check_span(value: u64, range: RangeInclusive<Span>) -> Result<(), String> {
+    if range.contains(&Span(value)) {
+        return Ok(());
+    }
+    Err(format!("Enter a time from {} to {}.", range.start(), range.end()))
+}
+
+/// Checks a value that is 0 or 1.
+pub(super) fn check_switch(_: &Run, _: &str, value: u64) -> Result<(), String> {
+    if value <= 1 { Ok(()) } else { Err("Choose one of the values.".to_owned()) }
+}
+
+/// Returns a name such as `us-east/ORDERS`, without the cluster if there is only one.
+pub(super) fn in_cluster(run: &Run, target: &str) -> String {
+    match (target.split_once('/'), run.topology.clusters.len()) {
+        (Some((_, name)), 1) => name.to_owned(),
+        (Some((cluster, name)), _) => format!("{name} in {cluster}"),
+        (None, _) => target.to_owned(),
+    }
+}

@@ -1,0 +1,99 @@
+//! The latency of a link: between two clusters, between the servers of one, or from an app to its cluster.
+//!
+//! It changes when the run begins, not in the topology. Both runs then begin at the same time with the same
+//! leaders, and a setup that would time out over a slow link does not get in the way.
+
+use crate::kernel::{LinkSpec, Span};
+use crate::world::what_if::run::Run;
+use crate::world::{ClientSpec, Input, Role, Topology};
+
+use super::kind::{ChangeKind, Visitor, check_span, parse_span};
+use super::plan::Plan;
+
+/// Its target is the names of the two ends, with a space between; its value is in nanoseconds.
+pub(super) static LATENCY: ChangeKind = ChangeKind {
+    name: "latency",
+    title: "Latency",
+    ready: &[Span::millis(5).0, Span::millis(50).0, Span::millis(500).0],
+    format: |value| Span(value).to_string(),
+    label: |value| format!("with {}", Span(value)),
+    subject,
+    parse: Some(parse_span),
+    check: |_, _, value| check_span(value, Span::micros(10)..=Span::secs(10)),
+    visit,
+};
+
+fn subject(_: &Run, target: &str) -> String {
+    match target.split_once(' ') {
+        Some((a, b)) if a == b => format!("between the servers of {a}"),
+        Some((a, b)) => format!("between {a} and {b}"),
+        None => target.to_owned(),
+    }
+}
+
+fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    let Plan { topology, opening, inputs } = plan;
+    for link in &topology.links {
+        if let Some(spec) = changed(visitor, (&link.from, &link.to), None, link.link) {
+            opening.push(Input::Link { a: link.from.clone(), b: link.to.clone(), spec });
+        }
+    }
+    for cluster in topology.clusters.iter().filter(|cluster| cluster.servers.len() > 1) {
+        let Some(spec) = changed(visitor, (&cluster.name, &cluster.name), None, cluster.route)
+        else {
+            continue;
+        };
+        let name = |server: &String| format!("{}/{server}", cluster.name);
+        for (n, a) in cluster.servers.iter().enumerate() {
+            let others = cluster.servers.iter().skip(n + 1);
+            opening.extend(others.map(|b| Input::Link { a: name(a), b: name(b), spec }));
+        }
+    }
+    opening.extend(topology.clients.iter().filter_map(|app| access(topology, visitor, app)));
+    for (action, inputs) in inputs.iter_mut().enumerate() {
+        match inputs.first_mut() {
+            Some(Input::AddClient(app)) => {
+                let link = access(topology, visitor, app);
+                inputs.extend(link);
+            }
+            Some(Input::Link { a, b, spec }) => {
+                if let Some(new) = changed(visitor, ends(topology, a, b), Some(action), *spec) {
+                    *spec = new;
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Visits the links of an app to its cluster, and returns the input that changes them.
+fn access(topology: &Topology, visitor: &mut Visitor<'_>, app: &ClientSpec) -> Option<Input> {
+    let cluster = topology.clusters.iter().find(|cluster| cluster.name == app.cluster);
+    let cluster = cluster.filter(|_| app.role != Role::Console)?;
+    let spec = changed(visitor, (&app.name, &cluster.name), None, cluster.access)?;
+    Some(Input::Link { a: app.name.clone(), b: cluster.name.clone(), spec })
+}
+
+/// Visits a link, and returns its new properties if it has to change.
+fn changed(
+    visitor: &mut Visitor<'_>,
+    (a, b): (&str, &str),
+    action: Option<usize>,
+    spec: LinkSpec,
+) -> Option<LinkSpec> {
+    let latency = Span(visitor.visit(&format!("{a} {b}"), action, spec.latency.0)?);
+    Some(LinkSpec { latency, ..spec })
+}
+
+/// Returns the ends of the link that an input changes, as the topology names them: the clusters of two
+/// servers in different regions, or an app and its cluster.
+fn ends<'a>(topology: &Topology, a: &'a str, b: &'a str) -> (&'a str, &'a str) {
+    let cluster = |name: &'a str| name.split('/').next().unwrap_or(name);
+    let is_app = |name| !topology.clusters.iter().any(|one| one.name == cluster(name));
+    let is_leaf = |a, b| topology.links.iter().any(|link| link.from == a && link.to == b);
+    match (cluster(a), cluster(b)) {
+        (one, other) if is_app(a) || is_leaf(one, other) => (one, other),
+        (one, other) if is_app(b) || is_leaf(other, one) => (other, one),
+        _ => (a.min(b), a.max(b)),
+    }
+}

@@ -1,0 +1,53 @@
+//! Message IDs, for everything that is published to a stream during the run: by apps, buttons and commands.
+
+use crate::client::{Behaviour, Call};
+
+use super::kind::{ChangeKind, Visitor, check_switch};
+use super::plan::Plan;
+
+const HEADER: &str = "Nats-Msg-Id";
+
+/// It has a single target without a name; its value is 1 with IDs.
+pub(super) static MESSAGE_IDS: ChangeKind = ChangeKind {
+    name: "message_ids",
+    title: "Message IDs",
+    ready: &[1, 0],
+    format: |value| if value == 1 { "on" } else { "off" }.to_owned(),
+    label: |value| if value == 1 { "with message IDs" } else { "without message IDs" }.to_owned(),
+    subject: |_, _| "all publishers".to_owned(),
+    parse: None,
+    check: check_switch,
+    visit,
+};
+
+fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    // Only a publisher that has its IDs switched on or off is an action that the change overrides.
+    let mut last: Vec<(String, bool)> = Vec::new();
+    plan.for_each_behaviour(|place, behaviour| {
+        let Behaviour::Publisher(publisher) = behaviour else { return };
+        let before = last.iter().rev().find(|(client, _)| client == place.client);
+        let action =
+            place.action.filter(|_| before.is_some_and(|was| was.1 != publisher.message_ids));
+        last.push((place.client.to_owned(), publisher.message_ids));
+        if let Some(value) = visitor.visit("", action, publisher.message_ids.into()) {
+            publisher.message_ids = value == 1;
+        }
+    });
+    plan.for_each_call(|place, call| {
+        let Some(action) = place.action else { return };
+        let (Call::JsPublish { message, .. } | Call::JsPublishAll { message, atomic: false, .. }) =
+            call
+        else {
+            return;
+        };
+        let is_id = |(name, _): &(String, String)| name == HEADER;
+        match visitor.visit("", None, message.headers.iter().any(is_id).into()) {
+            Some(1) => {
+                let id = format!("{}-{action}-{{{{Count}}}}", place.client);
+                message.headers.push((HEADER.to_owned(), id));
+            }
+            Some(_) => message.headers.retain(|header| !is_id(header)),
+            None => {}
+        }
+    });
+}

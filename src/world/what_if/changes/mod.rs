@@ -1,0 +1,142 @@
+//! The things that a what-if can change, as a table.
+//!
+//! Each kind of change has one function that visits every place where a run sets its value: in the topology,
+//! in the setup, and in the inputs, whether they came from a command, a form or a lesson. That one visit
+//! finds what can be offered, and makes the change. A new kind is a row, and a line in [`CHANGES`].
+
+mod ack_wait;
+mod faults;
+mod kind;
+mod latency;
+mod message_ids;
+mod plan;
+mod streams;
+mod topology;
+
+use serde::{Deserialize, Serialize};
+
+use super::run::Run;
+use kind::Visitor;
+
+pub use kind::ChangeKind;
+pub(super) use plan::Plan;
+
+/// All kinds of changes, in the order of the menu.
+pub static CHANGES: [&ChangeKind; 8] = [
+    &streams::REPLICAS,
+    &streams::STORAGE,
+    &topology::SYNC_INTERVAL,
+    &latency::LATENCY,
+    &ack_wait::ACK_WAIT,
+    &message_ids::MESSAGE_IDS,
+    &faults::FAULT,
+    &topology::SEED,
+];
+
+/// One change: a thing has this value throughout the run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Change {
+    /// The name of its kind.
+    pub kind: String,
+    /// The thing that it changes, as its kind names it.
+    pub target: String,
+    /// The value, as its kind defines it.
+    pub value: u64,
+}
+
+/// A thing of a run that can be changed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Offer {
+    /// The thing, as its kind names it.
+    pub target: String,
+    /// The values that it has in the run, in order.
+    pub values: Vec<u64>,
+    /// The ready values that are possible, and would be a change.
+    pub ready: Vec<u64>,
+}
+
+impl ChangeKind {
+    /// Returns the things of a run that it can change.
+    pub fn offers(&self, run: &Run) -> Vec<Offer> {
+        let mut visitor = Visitor::looking();
+        (self.visit)(&mut Plan::of(run), &mut visitor);
+        let mut offers: Vec<Offer> = Vec::new();
+        for found in visitor.found {
+            match offers.iter_mut().find(|offer| offer.target == found.target) {
+                Some(offer) if offer.values.contains(&found.value) => {}
+                Some(offer) => offer.values.push(found.value),
+                None => {
+                    let (target, values) = (found.target, vec![found.value]);
+                    offers.push(Offer { target, values, ready: self.ready.to_vec() });
+                }
+            }
+        }
+        for Offer { target, values, ready } in &mut offers {
+            ready.retain(|value| *values != [*value] && (self.check)(run, target, *value).is_ok());
+        }
+        offers.retain(|offer| !offer.ready.is_empty());
+        offers
+    }
+
+    /// Returns the change of a thing to a value.
+    pub fn change(&self, target: &str, value: u64) -> Change {
+        Change { kind: self.name.to_owned(), target: target.to_owned(), value }
+    }
+
+    /// Returns the change of a thing to a value that was typed.
+    ///
+    /// # Errors
+    /// What is wrong with the text, and what would be right.
+    pub fn read(&self, run: &Run, target: &str, text: &str) -> Result<Change, String> {
+        let parse = self.parse.ok_or("Choose one of the values.")?;
+        let value = parse(text.trim())?;
+        (self.check)(run, target, value)?;
+        Ok(self.change(target, value))
+    }
+}
+
+impl Change {
+    /// Returns the change to another seed.
+    pub fn seed(seed: u64) -> Self {
+        topology::SEED.change("", seed)
+    }
+
+    /// Returns whether it changes only the seed.
+    pub fn is_seed(&self) -> bool {
+        self.kind == topology::SEED.name
+    }
+
+    /// Returns it in a few words: "with R1".
+    pub fn label(&self) -> String {
+        self.row().map_or_else(String::new, |kind| (kind.label)(self.value))
+    }
+
+    /// Returns the thing that it changes, in words; empty if its label says it all.
+    pub fn subject(&self, run: &Run) -> String {
+        self.row().map_or_else(String::new, |kind| (kind.subject)(run, &self.target))
+    }
+
+    /// Changes the plan of a run. Returns the inputs that had set another value on purpose.
+    pub(super) fn apply(&self, run: &Run, plan: &mut Plan) -> Result<Vec<usize>, String> {
+        let kind = self.row().ok_or("This page does not know this kind of change.")?;
+        (kind.check)(run, &self.target, self.value)?;
+        let mut visitor = Visitor::changing(&self.target, self.value);
+        (kind.visit)(plan, &mut visitor);
+        let mut found = visitor.found;
+        found.retain(|found| found.target == self.target);
+        if found.is_empty() {
+            return Err("This run does not have the thing to change.".to_owned());
+        }
+        let changed =
+            found.iter().zip(found.iter().skip(1)).filter(|(was, is)| was.value != is.value);
+        Ok(changed
+            .filter(|(_, is)| is.value != self.value)
+            .filter_map(|(_, is)| is.action)
+            .collect())
+    }
+
+    fn row(&self) -> Option<&'static ChangeKind> {
+        CHANGES.iter().copied().find(|kind| kind.name == self.kind)
+    }
+}

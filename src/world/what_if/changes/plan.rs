@@ -1,0 +1,143 @@
+//! A run while it is being changed, and the ways to the places in it that can change.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Map, Value};
+
+use crate::client::{Behaviour, Call, Draft};
+use crate::world::what_if::run::Run;
+use crate::world::{ClientSpec, Input, Topology};
+
+/// What a repeat is going to do.
+#[derive(Debug)]
+pub(in crate::world::what_if) struct Plan {
+    pub(in crate::world::what_if) topology: Topology,
+    /// The inputs to apply before anything else.
+    pub(in crate::world::what_if) opening: Vec<Input>,
+    /// For each input of the original run, those that take its place.
+    pub(in crate::world::what_if) inputs: Vec<Vec<Input>>,
+}
+
+/// The place of a call or a behaviour in a plan.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Place<'a> {
+    /// The index of the input; none before the run begins.
+    pub(super) action: Option<usize>,
+    pub(super) client: &'a str,
+    /// The cluster whose JetStream is meant.
+    pub(super) cluster: &'a str,
+}
+
+impl Plan {
+    pub(in crate::world::what_if) fn of(run: &Run) -> Self {
+        let inputs = run.inputs.iter().map(|logged| vec![logged.input.clone()]).collect();
+        Self { topology: run.topology.clone(), opening: Vec::new(), inputs }
+    }
+
+    /// Returns all inputs, each with the index of the one that it stands for.
+    pub(super) fn inputs_mut(&mut self) -> impl Iterator<Item = (usize, &mut Input)> {
+        let all = self.inputs.iter_mut().enumerate();
+        all.flat_map(|(action, inputs)| inputs.iter_mut().map(move |input| (action, input)))
+    }
+
+    /// Calls a function for each call: those of the setup, then those of the inputs.
+    pub(super) fn for_each_call(&mut self, mut visit: impl FnMut(Place<'_>, &mut Call)) {
+        let homes = self.homes();
+        let clusters = self.topology.clusters.clone();
+        let mut visit = |action, client: &str, call: &mut Call| {
+            let domain = call.domain().or_else(|| api_subject(call)?.0);
+            let named =
+                clusters.iter().find(|one| domain.is_some() && one.domain.as_deref() == domain);
+            if let Some(cluster) = named.map(|cluster| &cluster.name).or_else(|| homes.get(client))
+            {
+                visit(Place { action, client, cluster }, call);
+            }
+        };
+        for setup in &mut self.topology.setup {
+            visit(None, &setup.client, &mut setup.call);
+        }
+        for (action, input) in self.inputs_mut() {
+            if let Input::Call { client, call } = input {
+                visit(Some(action), client, call);
+            }
+        }
+    }
+
+    /// Calls a function for each behaviour that an app gets. Where an input sets a single knob, the function
+    /// gets the behaviour that results, and the input takes over what the function changes.
+    pub(super) fn for_each_behaviour(&mut self, mut visit: impl FnMut(Place<'_>, &mut Behaviour)) {
+        let homes = self.homes();
+        // Each app's behaviour as it is in the original run.
+        let mut originals: BTreeMap<String, Behaviour> = BTreeMap::new();
+        let mut visit = |action, client: &str, behaviour: &mut Behaviour| {
+            let original = behaviour.clone();
+            if let Some(cluster) = homes.get(client) {
+                visit(Place { action, client, cluster }, behaviour);
+            }
+            original
+        };
+        for spec in &mut self.topology.clients {
+            if let Some(behaviour) = &mut spec.behaviour {
+                originals.insert(spec.name.clone(), visit(None, &spec.name, behaviour));
+            }
+        }
+        for (action, input) in self.inputs_mut() {
+            match input {
+                Input::AddClient(ClientSpec { name, behaviour: Some(behaviour), .. }) => {
+                    originals.insert(name.clone(), visit(None, name, behaviour));
+                }
+                Input::SetBehaviour { client, behaviour } => {
+                    originals.insert(client.clone(), visit(Some(action), client, behaviour));
+                }
+                Input::SetKnob { client, knob, value } => {
+                    let Some(original) = originals.get_mut(client) else { continue };
+                    if original.set(knob, value).is_err() {
+                        continue;
+                    }
+                    let mut behaviour = original.clone();
+                    if visit(Some(action), client, &mut behaviour) != behaviour {
+                        *input = Input::SetBehaviour { client: client.clone(), behaviour };
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Returns the cluster of each client.
+    fn homes(&self) -> BTreeMap<String, String> {
+        let added = self.inputs.iter().flatten().filter_map(|input| match input {
+            Input::AddClient(spec) => Some(spec),
+            _ => None,
+        });
+        let all = self.topology.clients.iter().chain(added);
+        all.map(|spec| (spec.name.clone(), spec.cluster.clone())).collect()
+    }
+}
+
+/// Returns the domain and the endpoint of a call to the JetStream API, such as `STREAM.CREATE.ORDERS`.
+pub(super) fn api_subject(call: &Call) -> Option<(Option<&str>, &str)> {
+    let (Call::Api { subject, .. } | Call::Request { message: Draft { subject, .. }, .. }) = call
+    else {
+        return None;
+    };
+    let rest = subject.strip_prefix("$JS.")?;
+    match rest.strip_prefix("API.") {
+        Some(endpoint) => Some((None, endpoint)),
+        None => rest.split_once(".API.").map(|(domain, endpoint)| (Some(domain), endpoint)),
+    }
+}
+
+/// Lets a function edit the JSON object in a call to the API. The text stays as it is if nothing changes.
+pub(super) fn edit_body(call: &mut Call, edit: impl FnOnce(&mut Map<String, Value>)) {
+    let (Call::Api { body, .. } | Call::Request { message: Draft { text: body, .. }, .. }) = call
+    else {
+        return;
+    };
+    let Ok(before) = serde_json::from_str::<Map<String, Value>>(body) else { return };
+    let mut fields = before.clone();
+    edit(&mut fields);
+    if fields != before {
+        *body = Value::Object(fields).to_string();
+    }
+}

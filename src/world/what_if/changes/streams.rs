@@ -1,0 +1,129 @@
+//! The replicas and the storage of a stream, a bucket or an object store.
+
+use serde_json::Value;
+
+use crate::client::{Call, kv, object};
+use crate::nats::api::Storage;
+use crate::world::what_if::run::Run;
+
+use super::kind::{ChangeKind, Visitor, check_switch, in_cluster};
+use super::plan::{Plan, api_subject, edit_body};
+
+pub(super) static REPLICAS: ChangeKind = ChangeKind {
+    name: "replicas",
+    title: "Replicas",
+    ready: &[1, 2, 3, 4, 5],
+    format: |replicas| format!("R{replicas}"),
+    label: |replicas| format!("with R{replicas}"),
+    subject: in_cluster,
+    parse: None,
+    check: check_replicas,
+    visit: |plan, visitor| {
+        for_each_stream(plan, |target, action, config| {
+            if let Some(replicas) = visitor.visit(target, action, config.replicas) {
+                config.replicas = replicas;
+            }
+        });
+    },
+};
+
+/// Its value is 1 for memory.
+pub(super) static STORAGE: ChangeKind = ChangeKind {
+    name: "storage",
+    title: "Storage",
+    ready: &[0, 1],
+    format: |value| storage_name(value == 1).to_owned(),
+    label: |value| format!("with {} storage", storage_name(value == 1)),
+    subject: in_cluster,
+    parse: None,
+    check: check_switch,
+    visit: visit_storage,
+};
+
+/// The settings of a stream that can be changed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Config {
+    replicas: u64,
+    pub(super) in_memory: bool,
+}
+
+const fn storage_name(in_memory: bool) -> &'static str {
+    if in_memory { "memory" } else { "file" }
+}
+
+fn check_replicas(run: &Run, target: &str, replicas: u64) -> Result<(), String> {
+    let name = target.split('/').next().unwrap_or_default();
+    let cluster = run.topology.clusters.iter().find(|cluster| cluster.name == name);
+    let servers = cluster.map_or(1, |cluster| cluster.servers.len() as u64);
+    if (1..=servers).contains(&replicas) {
+        return Ok(());
+    }
+    Err(format!("Each replica needs a server: {name} has room for 1 to {servers}."))
+}
+
+fn visit_storage(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    for_each_stream(plan, |target, action, config| {
+        if let Some(value) = visitor.visit(target, action, config.in_memory.into()) {
+            config.in_memory = value == 1;
+        }
+    });
+}
+
+/// Lets a function edit the configuration in each call that creates or updates a stream. It gets the stream
+/// as `cluster/NAME`, and the index of the input.
+pub(super) fn for_each_stream(
+    plan: &mut Plan,
+    mut edit: impl FnMut(&str, Option<usize>, &mut Config),
+) {
+    plan.for_each_call(|place, call| {
+        // Returns the new configuration, if there is one.
+        let mut changed = |name: &str, replicas: u64, in_memory: bool| {
+            let before = Config { replicas: replicas.max(1), in_memory };
+            let mut config = before;
+            edit(&format!("{}/{name}", place.cluster), place.action, &mut config);
+            (config != before).then_some(config)
+        };
+        let storage =
+            |new: Config| Some(if new.in_memory { Storage::Memory } else { Storage::File });
+        match call {
+            Call::Kv(op) if matches!(op.act, kv::OpKind::Add | kv::OpKind::Edit) => {
+                let mut config = op.config.clone().unwrap_or_default();
+                let in_memory = config.storage == Some(Storage::Memory);
+                if let Some(new) =
+                    changed(&format!("KV_{}", op.bucket), config.replicas.into(), in_memory)
+                {
+                    (config.replicas, config.storage) = (new.replicas as u32, storage(new));
+                    op.config = Some(config);
+                }
+            }
+            Call::Object(op) if op.act == object::OpKind::Add => {
+                let mut config = op.config.clone().unwrap_or_default();
+                let replicas = config.replicas.map_or(1, u64::from);
+                let in_memory = config.storage == Some(Storage::Memory);
+                if let Some(new) = changed(&format!("OBJ_{}", op.bucket), replicas, in_memory) {
+                    (config.replicas, config.storage) = (Some(new.replicas as u32), storage(new));
+                    op.config = Some(config);
+                }
+            }
+            _ => {
+                let Some(name) = configured_stream(call) else { return };
+                edit_body(call, |fields| {
+                    let replicas = fields.get("num_replicas").and_then(Value::as_u64).unwrap_or(1);
+                    let in_memory =
+                        fields.get("storage").is_some_and(|storage| storage == "memory");
+                    if let Some(new) = changed(&name, replicas, in_memory) {
+                        fields.insert("num_replicas".to_owned(), new.replicas.into());
+                        fields.insert("storage".to_owned(), storage_name(new.in_memory).into());
+                    }
+                });
+            }
+        }
+    });
+}
+
+/// Returns the stream that a call to the API creates or updates.
+fn configured_stream(call: &Call) -> Option<String> {
+    let (_, endpoint) = api_subject(call)?;
+    let name = endpoint.strip_prefix("STREAM.CREATE.");
+    name.or_else(|| endpoint.strip_prefix("STREAM.UPDATE.")).map(str::to_owned)
+}

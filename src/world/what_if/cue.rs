@@ -1,0 +1,203 @@
+//! The cue of an action: what it waited for.
+//!
+//! A lesson waits `until` something happens, a command sends its next request when it has an answer, and a
+//! user acts when the last action is over. None of them says so in the run, but all leave the same traces:
+//! calls have ended, leaders were elected, and the action follows an event closely. Where there are no such
+//! traces, the action only waited for time to pass.
+
+use std::mem::{Discriminant, discriminant};
+use std::sync::Arc;
+
+use crate::client::{self, Behaviour};
+use crate::kernel::{ProcId, Span, Time};
+use crate::server::{self, ConsumerNote, SourcingNote};
+use crate::world::{Event, EventKind, Note, World};
+
+use super::walk::Walk;
+
+/// The number of causes that are followed back to find out whether an action has led to an event.
+const CAUSES: usize = 200;
+
+/// An event, named so that it can be recognised in another run: without servers, terms and indexes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Landmark {
+    /// An event of an app.
+    App(ProcId, Discriminant<client::Note>),
+    /// An event of a stream in the cluster with this index.
+    Stream(usize, Arc<str>, StreamEvent),
+}
+
+/// An event of a stream. The numbers are sequences.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum StreamEvent {
+    Elected,
+    Proposed,
+    Appended,
+    Stored(u64),
+    Removed(u64),
+    Following,
+    /// An event of a consumer, with the sequence and the number of the delivery.
+    Consumer(Arc<str>, Discriminant<ConsumerNote>, u64, u64),
+}
+
+impl Landmark {
+    /// Returns the landmark that an event is, if it is one.
+    pub(super) fn of(world: &World, event: &Event) -> Option<Self> {
+        match &event.kind {
+            EventKind::Note(Note::Client(note)) => Some(Self::App(event.place, discriminant(note))),
+            EventKind::Note(Note::Server(note)) => {
+                let (stream, what) = stream_event(world.server(event.place)?, note)?;
+                Some(Self::Stream(world.cluster_of(event.place)?, Arc::clone(stream), what))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns whether each replica reports it. Only the first one counts then: another run may have fewer.
+    const fn is_per_replica(&self) -> bool {
+        use StreamEvent::{Consumer, Removed, Stored};
+        matches!(self, Self::Stream(_, _, Stored(_) | Removed(_) | Consumer(..)))
+    }
+}
+
+fn stream_event<'a>(
+    server: &'a server::Server,
+    note: &'a server::Note,
+) -> Option<(&'a Arc<str>, StreamEvent)> {
+    use server::Note::{Appended, Consumer, Elected, Proposed, Removed, Sourcing, Stored};
+    let stream_of = |group: &Arc<str>| {
+        let mut streams = server.streams();
+        let found =
+            streams.find(|(_, one)| one.group.as_ref().is_some_and(|(its, _)| its == group));
+        found.map(|(name, _)| name)
+    };
+    Some(match note {
+        Elected { group, .. } => (stream_of(group)?, StreamEvent::Elected),
+        Proposed { group, .. } => (stream_of(group)?, StreamEvent::Proposed),
+        Appended { group, .. } => (stream_of(group)?, StreamEvent::Appended),
+        Stored { stream, seq, .. } => (stream, StreamEvent::Stored(*seq)),
+        Removed { stream, first_seq, .. } => (stream, StreamEvent::Removed(*first_seq)),
+        Sourcing { stream, what: SourcingNote::Following { .. }, .. } => {
+            (stream, StreamEvent::Following)
+        }
+        Consumer { stream, consumer, what } => {
+            let (seq, deliveries) = match what {
+                ConsumerNote::Delivered(one) | ConsumerNote::Redelivered { delivery: one, .. } => {
+                    (one.seq, one.deliveries)
+                }
+                ConsumerNote::Acked { seq, .. } | ConsumerNote::GaveUp { seq, .. } => (*seq, 0),
+                _ => return None,
+            };
+            let kind = discriminant(what);
+            (stream, StreamEvent::Consumer(Arc::clone(consumer), kind, seq, deliveries))
+        }
+        _ => return None,
+    })
+}
+
+/// An event to wait for.
+#[derive(Debug, Clone)]
+pub(super) struct Awaited {
+    pub(super) landmark: Landmark,
+    /// The number of times it has to happen.
+    pub(super) times: u64,
+    /// The time from it to the action, if it is the event that the action follows.
+    pub(super) delay: Option<Span>,
+}
+
+/// What an action waited for, since the action before.
+#[derive(Debug, Clone)]
+pub(super) struct Cue {
+    /// The time that passed.
+    pub(super) gap: Span,
+    /// The earlier actions whose calls ended.
+    pub(super) calls: Vec<usize>,
+    /// The elections, and the event that the action follows.
+    pub(super) events: Vec<Awaited>,
+    /// The number of steps at the action's own time that came before it.
+    pub(super) steps: u64,
+}
+
+/// A landmark as it happened.
+#[derive(Debug, Clone)]
+struct Sighting {
+    landmark: Landmark,
+    times: u64,
+    /// The time of the last one that counts.
+    at: Time,
+}
+
+/// Watches a run from one action to the next, to find the cue of the next.
+#[derive(Debug)]
+pub(super) struct CueFinder {
+    since: Time,
+    open_calls: Vec<usize>,
+    /// True if an app publishes without end: events then follow each other whatever the user does.
+    is_busy: bool,
+    /// The landmarks so far.
+    seen: Vec<Sighting>,
+    /// The last landmark, and the time when it last happened.
+    last: Option<(Sighting, Time)>,
+    /// The last landmark that an action has led to directly.
+    last_effect: Option<Sighting>,
+}
+
+impl CueFinder {
+    /// Begins to watch at the beginning of a run, or after an action.
+    pub(super) fn new(walk: &Walk) -> Self {
+        let mut programs = walk.world.clients().filter_map(|(_, _, client)| client.program());
+        let is_busy = programs.any(|program| match &**program.behaviour() {
+            Behaviour::Publisher(publisher) => publisher.running && publisher.limit.is_none(),
+            _ => false,
+        });
+        let (since, open_calls) = (walk.world.now(), walk.open_calls().collect());
+        Self { since, open_calls, is_busy, seen: Vec::new(), last: None, last_effect: None }
+    }
+
+    /// Looks at the last step.
+    pub(super) fn watch(&mut self, walk: &Walk) {
+        for event in walk.events() {
+            let Some(landmark) = Landmark::of(&walk.world, event) else { continue };
+            if self.is_busy && !is_election(&landmark) {
+                continue;
+            }
+            let sighting = self.count(landmark, event.at);
+            let mut causes = walk.world.sim().trace().causes(event.id).take(CAUSES);
+            if !causes.any(|cause| matches!(cause.kind, EventKind::Timer(_))) {
+                self.last_effect = Some(sighting.clone());
+            }
+            self.last = Some((sighting, event.at));
+        }
+    }
+
+    /// Returns the cue of an action that happens now.
+    pub(super) fn finish(self, walk: &Walk) -> Cue {
+        let now = walk.world.now();
+        let elections = self.seen.into_iter().filter(|seen| is_election(&seen.landmark));
+        let mut events: Vec<Awaited> = elections
+            .map(|seen| Awaited { landmark: seen.landmark, times: 1, delay: None })
+            .collect();
+        let just_now = self.last.filter(|(_, at)| *at == now).map(|(sighting, _)| sighting);
+        if let Some(Sighting { landmark, times, at }) = just_now.or(self.last_effect) {
+            events.push(Awaited { landmark, times, delay: Some(now.since(at)) });
+        }
+        let calls = self.open_calls.into_iter().filter(|action| !walk.is_open(*action)).collect();
+        Cue { gap: now.since(self.since), calls, events, steps: walk.steps_at(now) }
+    }
+
+    fn count(&mut self, landmark: Landmark, at: Time) -> Sighting {
+        if let Some(seen) = self.seen.iter_mut().rev().find(|seen| seen.landmark == landmark) {
+            if !landmark.is_per_replica() {
+                (seen.times, seen.at) = (seen.times + 1, at);
+            }
+            return seen.clone();
+        }
+        let sighting = Sighting { landmark, times: 1, at };
+        self.seen.push(sighting.clone());
+        sighting
+    }
+}
+
+const fn is_election(landmark: &Landmark) -> bool {
+    matches!(landmark, Landmark::Stream(_, _, StreamEvent::Elected))
+}

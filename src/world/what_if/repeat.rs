@@ -1,0 +1,301 @@
+//! Acts out a script in a changed world.
+//!
+//! Each action waits for its cue. Whether that ever comes can only be found out by trying, so a copy of the
+//! world runs ahead. What does not come is not waited for; with nothing to wait for, the action comes after
+//! the same time as in the original.
+
+use std::sync::Arc;
+
+use crate::client::Call;
+use crate::kernel::{LoggedInput, Machine, Span, Time};
+use crate::world::{Input, World};
+
+use super::changes::{Change, Plan};
+use super::cue::{Awaited, Cue, Landmark};
+use super::roles::StandIns;
+use super::run::Run;
+use super::script::{Script, applies, setup_failures};
+use super::walk::Walk;
+
+/// How much longer than in the original a cue may take: enough for a few elections or ack waits.
+const PATIENCE: Span = Span::secs(120);
+/// The same in steps, for a busy world.
+const PATIENCE_STEPS: u32 = 20_000;
+
+/// An action that went another way than in the original run.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Remark {
+    /// The index of the input in the original run; none for the setup.
+    pub action: Option<usize>,
+    /// The difference.
+    pub kind: RemarkKind,
+}
+
+/// The way in which an action differs.
+#[derive(Debug, Clone, PartialEq)]
+pub enum RemarkKind {
+    /// It hit other servers, which had the same roles: this is what happened.
+    Moved(Input),
+    /// It no longer applies, for this reason.
+    Skipped(String),
+    /// It was done, but failed for this reason.
+    Failed(String),
+    /// It set another value for the thing that is changed, which now keeps its value.
+    Overridden,
+}
+
+/// A run that was repeated.
+#[derive(Debug)]
+pub struct Repeated {
+    /// The new run.
+    pub run: Run,
+    /// The world at its end.
+    pub world: World,
+    /// The time from its beginning to its end.
+    pub duration: Span,
+    /// The actions that went another way, in order.
+    pub remarks: Vec<Remark>,
+}
+
+/// A copy of the world that runs ahead, and the parts of a cue that have not come yet.
+#[derive(Debug)]
+struct Scout {
+    walk: Walk,
+    calls: Vec<usize>,
+    events: Vec<Awaited>,
+    /// The number of steps beyond the time of the action in the original.
+    overdue: u32,
+}
+
+/// A script that is being acted out.
+#[derive(Debug)]
+pub struct Repeat {
+    script: Arc<Script>,
+    plan: Plan,
+    walk: Walk,
+    start: Time,
+    stand_ins: StandIns,
+    inputs: Vec<LoggedInput<Input>>,
+    remarks: Vec<Remark>,
+    /// The index of the next action; after the last one comes the end of the run.
+    next: usize,
+    /// Its time if it keeps its distance to the action before.
+    usual: Time,
+    /// Its time, as far as that is known.
+    due: Time,
+    scout: Option<Scout>,
+}
+
+impl Repeat {
+    /// Begins to repeat a run, with a change or without one.
+    ///
+    /// # Errors
+    /// Why the change is not possible, and what would be right.
+    pub fn new(script: Arc<Script>, change: Option<&Change>) -> Result<Self, String> {
+        let mut plan = Plan::of(&script.run);
+        let overridden =
+            change.map_or(Ok(Vec::new()), |change| change.apply(&script.run, &mut plan))?;
+        let world = World::new(plan.topology.clone()).map_err(|why| why.to_string())?;
+        let mut failures = setup_failures(&world);
+        failures.retain(|why| !script.setup_failures.contains(why));
+        failures.dedup();
+        let failed = failures.into_iter().map(|why| (None, RemarkKind::Failed(why)));
+        let overridden =
+            overridden.into_iter().map(|action| (Some(action), RemarkKind::Overridden));
+        let (start, opening) = (world.now(), std::mem::take(&mut plan.opening));
+        let mut repeat = Self {
+            script,
+            plan,
+            walk: Walk::new(world),
+            start,
+            stand_ins: StandIns::default(),
+            inputs: Vec::new(),
+            remarks: failed
+                .chain(overridden)
+                .map(|(action, kind)| Remark { action, kind })
+                .collect(),
+            next: 0,
+            usual: start,
+            due: start,
+            scout: None,
+        };
+        opening.into_iter().for_each(|input| repeat.apply(input));
+        repeat.await_cue();
+        Ok(repeat)
+    }
+
+    /// Runs for at most this many steps. Returns true at the end of the run.
+    pub fn work(&mut self, steps: u32) -> bool {
+        for _ in 0..steps {
+            if self.scout.is_some() {
+                self.look_ahead();
+            } else if !self.step_towards_action() {
+                if self.next == self.script.actions.len() {
+                    return true;
+                }
+                self.act();
+            }
+        }
+        false
+    }
+
+    /// Returns the part of the run that is done, in percent; a guess, since its length is not known yet.
+    pub fn percent(&self) -> u64 {
+        let done = self.walk.world.now().since(self.start).as_millis();
+        (done * 100 / self.script.duration.as_millis().max(1)).min(99)
+    }
+
+    /// Runs the rest at once, and returns the new run.
+    pub fn finish(mut self) -> Repeated {
+        while !self.work(u32::MAX) {}
+        for (action, call) in self.walk.calls {
+            let had_failed =
+                self.script.calls.get(&action).is_some_and(|was| was.failure.is_some());
+            if let Some(why) = call.failure.filter(|_| !had_failed) {
+                self.remarks.push(Remark { action: Some(action), kind: RemarkKind::Failed(why) });
+            }
+        }
+        self.remarks.sort_by_key(|remark| remark.action);
+        let world = self.walk.world;
+        let run = Run { topology: self.plan.topology, inputs: self.inputs, end: world.position() };
+        Repeated { run, duration: world.now().since(self.start), world, remarks: self.remarks }
+    }
+
+    fn cue(&self) -> &Cue {
+        self.script.actions.get(self.next).map_or(&self.script.ending, |action| &action.cue)
+    }
+
+    /// Begins to wait for the next action.
+    fn await_cue(&mut self) {
+        let cue = self.cue();
+        let calls: Vec<usize> =
+            cue.calls.iter().copied().filter(|n| self.walk.is_open(*n)).collect();
+        let (events, usual) = (cue.events.clone(), self.walk.world.now() + cue.gap);
+        let waits = !calls.is_empty() || !events.is_empty();
+        self.scout = waits.then(|| Scout { walk: self.walk.clone(), calls, events, overdue: 0 });
+        (self.usual, self.due) = (usual, usual);
+    }
+
+    /// Lets the scout take a step. The world follows it whenever a part of the cue comes.
+    fn look_ahead(&mut self) {
+        let Some(scout) = &mut self.scout else { return };
+        let now = scout.walk.world.now();
+        scout.overdue += u32::from(now > self.usual);
+        if now > self.usual + PATIENCE || scout.overdue > PATIENCE_STEPS || !scout.walk.step() {
+            self.scout = None;
+            return;
+        }
+        let missing = scout.calls.len() + scout.events.len();
+        scout.calls.retain(|action| scout.walk.is_open(*action));
+        for event in scout.walk.events() {
+            let Some(landmark) = Landmark::of(&scout.walk.world, event) else { continue };
+            for awaited in scout.events.iter_mut().filter(|one| one.landmark == landmark) {
+                if awaited.times == 1
+                    && let Some(delay) = awaited.delay
+                {
+                    self.due = event.at + delay;
+                }
+                awaited.times = awaited.times.saturating_sub(1);
+            }
+        }
+        scout.events.retain(|awaited| awaited.times > 0);
+        if scout.calls.len() + scout.events.len() < missing {
+            self.walk = scout.walk.clone();
+        }
+        if scout.calls.is_empty() && scout.events.is_empty() {
+            self.scout = None;
+        }
+    }
+
+    /// Takes a step that comes before the next action. Returns false if the action is due.
+    fn step_towards_action(&mut self) -> bool {
+        // A run that ends early would have fewer messages for no other reason.
+        let is_end = self.next == self.script.actions.len();
+        let due = if is_end { self.due.max(self.usual) } else { self.due };
+        let comes_first = self.walk.world.next_at().is_some_and(|next| {
+            next < due || next == due && self.walk.steps_at(due) < self.cue().steps
+        });
+        if comes_first && self.walk.step() {
+            return true;
+        }
+        self.walk.world.idle_until(due);
+        false
+    }
+
+    /// Does the next action, as far as it applies.
+    fn act(&mut self) {
+        let script = Arc::clone(&self.script);
+        let planned = self.plan.inputs.get_mut(self.next).map(std::mem::take).unwrap_or_default();
+        if let Some((action, was)) =
+            script.actions.get(self.next).zip(script.run.inputs.get(self.next))
+        {
+            if planned.is_empty() {
+                self.stand_ins.leave_out(&was.input, &action.roles);
+            }
+            let continues = self.next > 0 && action.cue.gap == Span::ZERO;
+            for input in planned {
+                let world = &self.walk.world;
+                let meant = self.stand_ins.translate(world, &input, &action.roles, continues);
+                // What did nothing in the original is repeated all the same: it is part of the digest.
+                let checked = meant.and_then(|meant| match applies(world, &meant) {
+                    Err(why) if action.applied => Err(why),
+                    _ => Ok(meant),
+                });
+                match checked {
+                    Ok(meant) => {
+                        if meant != input {
+                            self.remark(RemarkKind::Moved(meant.clone()));
+                        }
+                        self.apply(self.with_own_op(meant));
+                    }
+                    Err(why) => self.remark(RemarkKind::Skipped(why)),
+                }
+            }
+            if action.heals_last_link {
+                self.heal_links();
+            }
+        }
+        self.walk.end_action();
+        self.next += 1;
+        self.await_cue();
+    }
+
+    /// Returns an input that refers to an earlier call with the number that this call has here.
+    fn with_own_op(&self, mut input: Input) -> Input {
+        let Input::Call { client, call: Call::Cancel { op } | Call::Answer { op, .. } } =
+            &mut input
+        else {
+            return input;
+        };
+        let is_of_client = |action: usize| {
+            let was = self.script.run.inputs.get(action).map(|logged| &logged.input);
+            matches!(was, Some(Input::Call { client: its, .. }) if its == client)
+        };
+        let mut earlier = self.script.calls.range(..self.next).rev();
+        let meant = earlier.find(|(action, call)| call.op == *op && is_of_client(**action));
+        if let Some(own) = meant.and_then(|(action, _)| self.walk.calls.get(action)) {
+            *op = own.op;
+        }
+        input
+    }
+
+    /// Heals the links that are still broken: a partition with other sides has other links.
+    fn heal_links(&mut self) {
+        let world = &self.walk.world;
+        let broken = world.sim().links().filter(|(_, link)| link.is_faulty());
+        let name = |process| world.name(process).to_owned();
+        let heals: Vec<_> =
+            broken.map(|((a, b), _)| Input::Heal { a: name(a), b: name(b) }).collect();
+        heals.into_iter().for_each(|heal| self.apply(heal));
+    }
+
+    fn apply(&mut self, input: Input) {
+        let (position, at) = (self.walk.world.position(), self.walk.world.now());
+        self.walk.apply(self.next, &input);
+        self.inputs.push(LoggedInput { position, at, input });
+    }
+
+    fn remark(&mut self, kind: RemarkKind) {
+        self.remarks.push(Remark { action: Some(self.next), kind });
+    }
+}

@@ -1,0 +1,291 @@
+//! The roles of servers: a fault hits "the leader" or "a follower", whichever server that is in another run.
+//!
+//! An input names a server, not a role. The role is what that server was when the fault came. A repeat picks
+//! the server that is most like it, and remembers its choice for the restart or the heal.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::kernel::ProcId;
+use crate::world::faults::{PAUSE, Target};
+use crate::world::{Fault, Input, World};
+
+/// The faults that one kind of input heals.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Family {
+    /// Those that a restart heals.
+    Down,
+    Paused,
+    Links,
+    /// Those of the kind with this name.
+    Own(&'static str),
+}
+
+impl Family {
+    fn of(fault: &Fault) -> Self {
+        match fault.kind.target {
+            _ if *fault.kind == PAUSE => Self::Paused,
+            Target::Process | Target::Server => Self::Down,
+            Target::Link | Target::Direction | Target::Sides => Self::Links,
+            _ => Self::Own(fault.kind.name),
+        }
+    }
+}
+
+/// Something for which a server can have a role.
+#[derive(Debug, Clone)]
+enum Group {
+    Stream(Arc<str>),
+    Consumer(Arc<str>, Arc<str>),
+    /// An app, which is "led" by the server that it is connected to.
+    App(String),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Role {
+    Leader,
+    Follower,
+    Outsider,
+}
+
+impl Group {
+    fn role_of(&self, world: &World, server: ProcId) -> Role {
+        let cluster = world.cluster_of(server).unwrap_or(0);
+        let found = match self {
+            Self::Stream(name) => world.stream(cluster, name).map(|view| {
+                (view.leader(), view.replicas.iter().any(|replica| replica.server == server))
+            }),
+            Self::Consumer(stream, name) => world.consumer(cluster, stream, name).map(|view| {
+                (view.leader(), view.replicas.iter().any(|replica| replica.server == server))
+            }),
+            Self::App(name) => Some((server_of(world, name), false)),
+        };
+        match found {
+            Some((leader, _)) if leader == Some(server) => Role::Leader,
+            Some((_, true)) => Role::Follower,
+            _ => Role::Outsider,
+        }
+    }
+}
+
+/// A server that a fault names, with its roles: first what it leads, and the fullest stream first.
+#[derive(Debug, Clone)]
+struct Victim {
+    name: String,
+    roles: Vec<(Group, Role)>,
+}
+
+impl Victim {
+    fn new(world: &World, server: ProcId, apps: &[&str]) -> Self {
+        let cluster = world.cluster_of(server);
+        let mut streams = world.streams();
+        streams.retain(|view| Some(view.cluster) == cluster);
+        streams.sort_by_key(|view| Reverse(view.best().map(|best| best.stream.store().last_seq())));
+        let consumers = world.consumers().into_iter().filter(|view| {
+            Some(view.cluster) == cluster && view.config().is_some_and(|one| one.is_durable())
+        });
+        let groups = (apps.iter().map(|app| Group::App((*app).to_owned())))
+            .chain(streams.iter().map(|view| Group::Stream(Arc::clone(view.name))))
+            .chain(
+                consumers.map(|one| Group::Consumer(Arc::clone(one.stream), Arc::clone(one.name))),
+            );
+        let mut roles: Vec<_> =
+            groups.map(|one| (one.clone(), one.role_of(world, server))).collect();
+        roles.sort_by_key(|(_, role)| *role != Role::Leader);
+        Self { name: world.name(server).to_owned(), roles }
+    }
+
+    /// Returns the stream whose leader was meant, if any.
+    fn leads(&self) -> Option<&str> {
+        match self.roles.first()? {
+            (Group::Stream(name), Role::Leader) => Some(name),
+            _ => None,
+        }
+    }
+
+    /// Returns how much a server is like it, in a form that can be compared.
+    fn likeness(&self, world: &World, server: ProcId) -> (Vec<u8>, bool) {
+        let score = |(group, wanted): &(Group, Role)| match (*wanted, group.role_of(world, server))
+        {
+            (wanted, found) if wanted == found => 2,
+            (Role::Leader, _) | (_, Role::Leader) => 0,
+            _ => 1,
+        };
+        (self.roles.iter().map(score).collect(), world.name(server) == self.name)
+    }
+}
+
+/// What the servers and apps of a fault were when it came. Empty for other inputs.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Roles {
+    /// Its servers, leaders first.
+    victims: Vec<Victim>,
+    /// The processes that had a fault of the same family already.
+    affected: Vec<String>,
+    /// The apps that a partition left on the side of their server.
+    with_their_server: Vec<String>,
+}
+
+impl Roles {
+    /// Returns the roles in a world, just before the input.
+    pub(super) fn of(world: &World, input: &Input) -> Self {
+        let fault = match input {
+            Input::Fault(fault) if !is_heal(fault) => fault,
+            _ => return Self::default(),
+        };
+        let is_partition = fault.kind.target == Target::Sides;
+        let mut apps: Vec<&str> = names(fault).collect();
+        apps.retain(|name| !is_partition && server_of(world, name).is_some());
+        let servers = names(fault).filter_map(|name| world.process(name));
+        let servers = servers.filter(|process| world.server(*process).is_some());
+        let mut victims: Vec<_> = servers.map(|server| Victim::new(world, server, &apps)).collect();
+        victims.sort_by_key(|victim| victim.leads().is_none());
+        let mut active = world.faults();
+        active.retain(|other| Family::of(other) == Family::of(fault));
+        let is_with_its_server = |app: &&str| {
+            let server = server_of(world, app).map(|server| world.name(server));
+            let side = |name| fault.at.iter().position(|side| has(side, name));
+            is_partition && server.is_some_and(|server| side(server) == side(app))
+        };
+        Self {
+            victims,
+            affected: active.iter().flat_map(names).map(str::to_owned).collect(),
+            with_their_server: names(fault).filter(is_with_its_server).map(str::to_owned).collect(),
+        }
+    }
+}
+
+/// The servers that stand in for those of the original run.
+#[derive(Debug, Default)]
+pub(super) struct StandIns {
+    /// For the last fault of a family on a server, the one that was hit; none if it did not happen.
+    chosen: BTreeMap<(Family, String), Option<String>>,
+}
+
+impl StandIns {
+    /// Returns an input with the servers that it means in this world.
+    ///
+    /// `continues` is true if it comes at the same moment as the input before: the servers of a region that
+    /// goes dark all die, whoever leads.
+    ///
+    /// # Errors
+    /// Why there is no such server.
+    pub(super) fn translate(
+        &mut self,
+        world: &World,
+        input: &Input,
+        roles: &Roles,
+        continues: bool,
+    ) -> Result<Input, String> {
+        Ok(match input {
+            Input::Fault(fault) => {
+                for victim in &roles.victims {
+                    self.choose(world, Family::of(fault), victim, roles, continues)?;
+                }
+                Input::Fault(self.translate_fault(world, fault, roles)?)
+            }
+            Input::Restart { process } => {
+                Input::Restart { process: self.get(Family::Down, process)? }
+            }
+            Input::Resume { process } => {
+                Input::Resume { process: self.get(Family::Paused, process)? }
+            }
+            Input::Heal { a, b } => {
+                Input::Heal { a: self.get(Family::Links, a)?, b: self.get(Family::Links, b)? }
+            }
+            other => other.clone(),
+        })
+    }
+
+    /// Records that a fault does not happen.
+    pub(super) fn leave_out(&mut self, input: &Input, roles: &Roles) {
+        let Input::Fault(fault) = input else { return };
+        for victim in roles.victims.iter().filter(|one| !roles.affected.contains(&one.name)) {
+            self.chosen.insert((Family::of(fault), victim.name.clone()), None);
+        }
+    }
+
+    fn get(&self, family: Family, name: &str) -> Result<String, String> {
+        let chosen = self.chosen.get(&(family, name.to_owned())).cloned();
+        let chosen = chosen.unwrap_or_else(|| Some(name.to_owned()));
+        chosen.ok_or_else(|| "there is nothing to heal".to_owned())
+    }
+
+    /// Chooses the stand-in of a server, unless it has one for a fault that is still active.
+    fn choose(
+        &mut self,
+        world: &World,
+        family: Family,
+        victim: &Victim,
+        roles: &Roles,
+        continues: bool,
+    ) -> Result<(), String> {
+        let key = (family, victim.name.clone());
+        if roles.affected.contains(&victim.name) && self.get(family, &victim.name).is_ok() {
+            return Ok(());
+        }
+        let cluster = world.process(&victim.name).and_then(|id| world.cluster_of(id)).unwrap_or(0);
+        if let Some(stream) = victim.leads().filter(|_| !continues)
+            && world.stream(cluster, stream).and_then(|view| view.leader()).is_none()
+        {
+            self.chosen.insert(key, None);
+            return Err(format!("{stream} has no leader"));
+        }
+        let earlier =
+            roles.victims.iter().map(|one| &one.name).take_while(|one| **one != victim.name);
+        let others = roles.affected.iter().chain(earlier);
+        let taken: Vec<String> = others.filter_map(|name| self.get(family, name).ok()).collect();
+        let free = world
+            .processes_of(cluster)
+            .filter(|id| !taken.iter().any(|one| one == world.name(*id)));
+        let best = free.max_by_key(|server| victim.likeness(world, *server));
+        self.chosen.insert(key, Some(best.map_or(&*victim.name, |id| world.name(id)).to_owned()));
+        Ok(())
+    }
+
+    fn translate_fault(
+        &self,
+        world: &World,
+        fault: &Fault,
+        roles: &Roles,
+    ) -> Result<Fault, String> {
+        let side = |side: &String| -> Result<Vec<String>, String> {
+            side.split(',').map(|name| self.get(Family::of(fault), name)).collect()
+        };
+        let mut sides = fault.at.iter().map(side).collect::<Result<Vec<_>, _>>()?;
+        for app in &roles.with_their_server {
+            let Some(server) = server_of(world, app).map(|server| world.name(server)) else {
+                continue;
+            };
+            let side_of =
+                |name: &str| sides.iter().position(|side| side.iter().any(|one| one == name));
+            if let (Some(from), Some(to)) = (side_of(app), side_of(server))
+                && from != to
+            {
+                sides[from].retain(|name| name != app);
+                sides[to].push(app.clone());
+            }
+        }
+        Ok(Fault { at: sides.iter().map(|side| side.join(",")).collect(), ..fault.clone() })
+    }
+}
+
+/// Returns whether a fault only sets a condition of a machine back to normal.
+pub(super) fn is_heal(fault: &Fault) -> bool {
+    fault.value == 0 && fault.kind.value_kind.levels().is_some()
+}
+
+/// Returns the names of all processes and clusters in a fault.
+fn names(fault: &Fault) -> impl Iterator<Item = &str> {
+    fault.at.iter().flat_map(|side| side.split(','))
+}
+
+fn has(side: &str, name: &str) -> bool {
+    side.split(',').any(|member| member == name)
+}
+
+/// Returns the server that an app is connected to.
+fn server_of(world: &World, app: &str) -> Option<ProcId> {
+    world.client(world.process(app)?)?.connection().connected_to()
+}

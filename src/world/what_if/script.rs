@@ -1,0 +1,149 @@
+//! Studies a run: replays it, and notes what each of its inputs meant.
+
+use std::collections::BTreeMap;
+
+use crate::kernel::{Link, Machine, ProcState, Span, Time};
+use crate::world::faults::CRASH;
+use crate::world::{Input, TopologyError, World};
+
+use super::cue::{Cue, CueFinder};
+use super::roles::Roles;
+use super::run::Run;
+use super::walk::{MadeCall, Walk, failure};
+
+/// The intent of an input.
+#[derive(Debug)]
+pub(super) struct Action {
+    pub(super) cue: Cue,
+    pub(super) roles: Roles,
+    /// True if it was possible, and changed something.
+    pub(super) applied: bool,
+    /// True if it healed the last broken link.
+    pub(super) heals_last_link: bool,
+}
+
+/// A run, with the intent of each input.
+#[derive(Debug)]
+pub struct Script {
+    /// The run.
+    pub run: Run,
+    /// The world at its end.
+    pub world: World,
+    /// The time from its beginning to its end.
+    pub duration: Span,
+    /// The intent of each input.
+    pub(super) actions: Vec<Action>,
+    /// What happened between the last input and the end.
+    pub(super) ending: Cue,
+    pub(super) calls: BTreeMap<usize, MadeCall>,
+    pub(super) setup_failures: Vec<String>,
+}
+
+/// A run that is being studied.
+#[derive(Debug)]
+pub struct Study {
+    run: Run,
+    walk: Walk,
+    start: (u64, Time),
+    finder: CueFinder,
+    actions: Vec<Action>,
+    setup_failures: Vec<String>,
+}
+
+impl Study {
+    /// Begins to study a run.
+    ///
+    /// # Errors
+    /// Why its world is invalid.
+    pub fn new(run: Run) -> Result<Self, TopologyError> {
+        let walk = Walk::new(World::new(run.topology.clone())?);
+        Ok(Self {
+            start: (walk.world.position(), walk.world.now()),
+            finder: CueFinder::new(&walk),
+            actions: Vec::new(),
+            setup_failures: setup_failures(&walk.world),
+            run,
+            walk,
+        })
+    }
+
+    /// Replays at most this many steps. Returns true at the end of the run.
+    pub fn work(&mut self, steps: u32) -> bool {
+        for _ in 0..steps {
+            let next = self.run.inputs.get(self.actions.len());
+            let until = next.map_or(self.run.end, |logged| logged.position);
+            if self.walk.world.position() < until && self.walk.step() {
+                self.finder.watch(&self.walk);
+                continue;
+            }
+            let Some(logged) = next.cloned() else { return true };
+            self.walk.world.idle_until(logged.at);
+            self.study(&logged.input);
+        }
+        false
+    }
+
+    /// Returns the part of the run that is done, in percent.
+    pub fn percent(&self) -> u64 {
+        let done = self.walk.world.position().saturating_sub(self.start.0);
+        (done * 100 / self.run.end.saturating_sub(self.start.0).max(1)).min(100)
+    }
+
+    /// Studies the rest at once, and returns the script.
+    pub fn finish(mut self) -> Script {
+        while !self.work(u32::MAX) {}
+        Script {
+            ending: self.finder.finish(&self.walk),
+            duration: self.walk.world.now().since(self.start.1),
+            run: self.run,
+            world: self.walk.world,
+            actions: self.actions,
+            calls: self.walk.calls,
+            setup_failures: self.setup_failures,
+        }
+    }
+
+    fn study(&mut self, input: &Input) {
+        let finder = std::mem::replace(&mut self.finder, CueFinder::new(&self.walk));
+        let cue = finder.finish(&self.walk);
+        let world = &self.walk.world;
+        let (roles, applied) = (Roles::of(world, input), applies(world, input).is_ok());
+        self.walk.apply(self.actions.len(), input);
+        self.walk.end_action();
+        let heals_last_link = matches!(input, Input::Heal { .. })
+            && !self.walk.world.sim().links().any(|(_, link)| link.is_faulty());
+        self.actions.push(Action { cue, roles, applied, heals_last_link });
+        self.finder = CueFinder::new(&self.walk);
+    }
+}
+
+/// Checks that an input is possible, and has something to do.
+pub(super) fn applies(world: &World, input: &Input) -> Result<(), String> {
+    world.check(input).map_err(|why| why.to_string())?;
+    let state = |process| world.sim().state(process);
+    let all = |name: &str| world.find_all(name).into_iter().flatten();
+    let is_stopping = |id| world.server(id).is_some_and(|server| server.router().is_stopping);
+    let is_broken = |(a, b)| world.sim().link(a, b).is_some_and(Link::is_faulty);
+    let has_effect = match input {
+        Input::Fault(fault) if *fault.kind == CRASH && fault.value == 0 => {
+            let name = fault.target_name();
+            let is_down = all(name).all(|id| state(id) == Some(ProcState::Down));
+            return if is_down { Err(format!("{name} is down already")) } else { Ok(()) };
+        }
+        Input::Restart { process } => {
+            all(process).any(|id| state(id) != Some(ProcState::Up) || is_stopping(id))
+        }
+        Input::Resume { process } => all(process).any(|id| state(id) == Some(ProcState::Paused)),
+        Input::Heal { a, b } => world.between(a, b).into_iter().flatten().any(is_broken),
+        Input::HealAll => !world.faults().is_empty(),
+        _ => true,
+    };
+    if has_effect { Ok(()) } else { Err("there is nothing to heal".to_owned()) }
+}
+
+/// Returns the reasons why calls failed while a new world was set up.
+pub(super) fn setup_failures(world: &World) -> Vec<String> {
+    let ops = world.clients().flat_map(|(_, _, client)| client.ops());
+    let asked = ops.filter(|(_, record)| !record.own && record.part_of.is_none());
+    asked.filter_map(|(_, record)| failure(record.outcome.as_deref()?)).collect()
+}

@@ -1,0 +1,240 @@
+//! Runs that are made by hand, and repeated with a change.
+
+use std::sync::Arc;
+
+use crate::client::behaviour::{Publisher, Worker};
+use crate::client::{Behaviour, Call, Draft, kv};
+use crate::kernel::{LinkSpec, LoggedInput, Machine, ProcState, Span};
+use crate::nats::api::Storage;
+use crate::world::faults::{CRASH, CUT, PAUSE};
+use crate::world::{ClientSpec, Input, Role, Topology, World, scenes};
+
+use super::{CHANGES, Change, RemarkKind, Repeat, Repeated, Run, Script, Study};
+
+/// Makes a run.
+struct Recorder {
+    topology: Topology,
+    world: World,
+    inputs: Vec<LoggedInput<Input>>,
+}
+
+impl Recorder {
+    fn new(topology: Topology) -> Self {
+        Self { world: World::new(topology.clone()).unwrap(), topology, inputs: Vec::new() }
+    }
+
+    fn give(&mut self, input: Input) -> &mut Self {
+        let (position, at) = (self.world.position(), self.world.now());
+        self.world.check(&input).unwrap();
+        self.world.apply_input(&input);
+        self.inputs.push(LoggedInput { position, at, input });
+        self
+    }
+
+    /// Makes a call, and waits for its end.
+    fn call(&mut self, client: &str, call: Call) -> &mut Self {
+        self.give(Input::Call { client: client.to_owned(), call });
+        assert!(self.world.run_idle(Span::secs(20)));
+        self
+    }
+
+    fn api(&mut self, endpoint: &str, body: &str) -> &mut Self {
+        self.call(
+            "cli",
+            Call::Api { subject: format!("$JS.API.{endpoint}"), body: body.to_owned() },
+        )
+    }
+
+    fn publish(&mut self) -> &mut Self {
+        let message = Draft { subject: "orders.new".to_owned(), ..Draft::default() };
+        self.call("checkout", Call::JsPublish { message, count: 1, retries: 0 })
+    }
+
+    fn wait(&mut self, seconds: u64) -> &mut Self {
+        self.world.run_until(self.world.now() + Span::secs(seconds));
+        self
+    }
+
+    fn script(&self) -> Arc<Script> {
+        let (topology, inputs) = (self.topology.clone(), self.inputs.clone());
+        Arc::new(Study::new(Run { topology, inputs, end: self.world.position() }).unwrap().finish())
+    }
+}
+
+fn change(kind: &str, target: &str, value: u64) -> Change {
+    Change { kind: kind.to_owned(), target: target.to_owned(), value }
+}
+
+fn repeat(script: &Arc<Script>, change: &Change) -> Repeated {
+    Repeat::new(Arc::clone(script), Some(change)).unwrap().finish()
+}
+
+fn leader(world: &World) -> String {
+    world.name(world.stream(0, "ORDERS").unwrap().leader().unwrap()).to_owned()
+}
+
+/// Returns the world of a run just before one of its inputs.
+fn before(run: &Run, input: usize) -> World {
+    let (inputs, end) = (run.inputs[..input].to_vec(), run.inputs[input].position);
+    Study::new(Run { topology: run.topology.clone(), inputs, end }).unwrap().finish().world
+}
+
+fn skipped(repeated: &Repeated) -> Vec<(usize, &str)> {
+    let skipped = repeated.remarks.iter().filter_map(|remark| match &remark.kind {
+        RemarkKind::Skipped(why) => Some((remark.action?, why.as_str())),
+        _ => None,
+    });
+    skipped.collect()
+}
+
+#[test]
+fn the_leader_is_killed_and_restarted_whichever_server_it_is() {
+    let mut recorder = Recorder::new(scenes::one_order());
+    let first = leader(&recorder.world);
+    recorder.give(CRASH.at(&first));
+    while recorder.world.stream(0, "ORDERS").unwrap().leader().is_none() {
+        recorder.world.step();
+    }
+    let second = leader(&recorder.world);
+    let script =
+        recorder.give(PAUSE.at(second)).give(Input::Restart { process: first.clone() }).script();
+    let mut others = 0;
+    for seed in 1..=6 {
+        let run = repeat(&script, &Change::seed(seed)).run;
+        let (killed, paused) = (leader(&before(&run, 0)), leader(&before(&run, 1)));
+        others += u32::from(killed != first);
+        let inputs: Vec<Input> = run.inputs.into_iter().map(|logged| logged.input).collect();
+        assert_eq!(
+            inputs,
+            [CRASH.at(&killed), PAUSE.at(paused), Input::Restart { process: killed }]
+        );
+    }
+    assert!(others > 0, "the same server leads with all seeds");
+}
+
+#[test]
+fn followers_stay_followers_and_an_app_is_cut_off_from_its_own_server() {
+    let mut recorder = Recorder::new(scenes::one_order());
+    recorder.give(CUT.between("checkout", "us-east/n1"));
+    for server in ["us-east/n1", "us-east/n2", "us-east/n3"] {
+        if server != leader(&recorder.world) {
+            recorder.give(CRASH.at(server));
+        }
+    }
+    let script = recorder.script();
+    for seed in 1..=6 {
+        let Repeated { run, world, .. } = repeat(&script, &Change::seed(seed));
+        assert_eq!(run.inputs[0].input, CUT.between("checkout", "us-east/n1"));
+        let up = world.servers().filter(|(_, state, _)| *state == ProcState::Up);
+        let up: Vec<&str> = up.map(|(server, ..)| world.name(server)).collect();
+        assert_eq!(up, [leader(&before(&run, 0))]);
+    }
+}
+
+#[test]
+fn actions_that_no_longer_apply_are_named() {
+    let mut recorder = Recorder::new(scenes::one_order());
+    let first = leader(&recorder.world);
+    recorder.give(CRASH.at(&first)).wait(15);
+    let second = leader(&recorder.world);
+    recorder.give(CRASH.at(&second)).wait(1).give(Input::Restart { process: second });
+    let script = recorder.give(Input::Restart { process: first }).script();
+    let alone = repeat(&script, &change("replicas", "us-east/ORDERS", 1));
+    assert_eq!(skipped(&alone), [(1, "ORDERS has no leader"), (2, "there is nothing to heal")]);
+    let spared = repeat(&script, &change("fault", "0", 0));
+    assert_eq!(skipped(&spared), [(3, "there is nothing to heal")]);
+}
+
+#[test]
+fn a_call_waits_for_the_answer_to_the_one_before() {
+    let mut recorder = Recorder::new(scenes::one_order());
+    recorder.api("STREAM.CREATE.NEWS", r#"{"name":"NEWS","subjects":["news"],"num_replicas":3}"#);
+    let script = recorder.api("STREAM.INFO.NEWS", "").publish().script();
+    let slow = repeat(&script, &change("latency", "us-east us-east", Span::millis(200).0));
+    assert_eq!(slow.remarks, []);
+    assert_eq!(
+        slow.world.stream(0, "ORDERS").unwrap().best().unwrap().stream.store().last_seq(),
+        1
+    );
+    assert!(slow.duration > Span::secs(1) && script.duration < Span::millis(500));
+}
+
+#[test]
+fn under_steady_load_a_fault_keeps_its_time() {
+    let mut recorder = Recorder::new(scenes::two_regions());
+    let publisher = Publisher { every: Span::millis(200), ..Publisher::default() };
+    let behaviour = Behaviour::Publisher(Box::new(publisher));
+    recorder.give(Input::SetBehaviour { client: "web".to_owned(), behaviour }).wait(3);
+    let script = recorder.give(CRASH.at("us-east")).script();
+    let slow = repeat(&script, &change("latency", "eu-west us-east", Span::millis(500).0));
+    assert_eq!(slow.run.inputs.last().unwrap().at, script.run.inputs[1].at);
+}
+
+#[test]
+fn a_setting_changes_wherever_it_comes_from() {
+    let mut recorder = Recorder::new(scenes::one_order());
+    let bucket = Call::Kv(Box::new(kv::Op::new(kv::OpKind::Add, "locks")));
+    let worker = Worker { stream: "ORDERS".to_owned(), ..Worker::default() };
+    let behaviour = Some(Behaviour::Worker(Box::new(worker)));
+    let app = ClientSpec { behaviour, ..ClientSpec::new("worker", "us-east", Role::Worker) };
+    recorder.call("cli", bucket).give(Input::AddClient(app)).wait(1);
+    let scale = r#"{"name":"ORDERS","subjects":["orders.>"],"num_replicas":1,"storage":"file"}"#;
+    let script = recorder.api("STREAM.UPDATE.ORDERS", scale).wait(5).script();
+    let config =
+        |repeated: &Repeated, name| repeated.world.stream(0, name).unwrap().config().cloned();
+
+    let bucket = repeat(&script, &change("replicas", "us-east/KV_locks", 3));
+    assert_eq!(config(&bucket, "KV_locks").unwrap().num_replicas, 3);
+    let memory = repeat(&script, &change("storage", "us-east/ORDERS", 1));
+    let orders = config(&memory, "ORDERS").unwrap();
+    assert_eq!(
+        (orders.storage, orders.num_replicas, &*memory.remarks),
+        (Storage::Memory, 1, &[][..])
+    );
+    let unscaled = repeat(&script, &change("replicas", "us-east/ORDERS", 3));
+    assert_eq!(config(&unscaled, "ORDERS").unwrap().num_replicas, 3);
+    assert_eq!(
+        (unscaled.remarks[0].action, &unscaled.remarks[0].kind),
+        (Some(2), &RemarkKind::Overridden)
+    );
+    let hasty = repeat(&script, &change("ack_wait", "us-east/ORDERS/workers", Span::secs(2).0));
+    let consumer = hasty.world.consumer(0, "ORDERS", "workers").unwrap();
+    assert_eq!(consumer.config().unwrap().ack_wait as u64, Span::secs(2).0);
+}
+
+#[test]
+fn only_what_applies_is_offered_and_a_wrong_value_says_what_is_right() {
+    let mut recorder = Recorder::new(scenes::one_order());
+    let spec = LinkSpec::latency(Span::millis(50));
+    let link = Input::Link { a: "us-east/n1".to_owned(), b: "checkout".to_owned(), spec };
+    let script = recorder.give(link).script();
+    let offered = CHANGES.iter().flat_map(|kind| {
+        kind.offers(&script.run).into_iter().map(|offer| {
+            let values: Vec<String> =
+                offer.ready.iter().map(|value| (kind.format)(*value)).collect();
+            format!("{}: {}", (kind.subject)(&script.run, &offer.target), values.join(", "))
+        })
+    });
+    assert_eq!(
+        offered.collect::<Vec<_>>(),
+        [
+            "ORDERS: R1, R2",
+            "ORDERS: memory",
+            "us-east: always, 1 s",
+            "between the servers of us-east: 5 ms, 50 ms, 500 ms",
+            "between checkout and us-east: 5 ms, 50 ms, 500 ms",
+            "between audit and us-east: 5 ms, 50 ms, 500 ms",
+            "the link us-east/n1 – checkout changes: left out",
+        ]
+    );
+    let latency = CHANGES.iter().find(|kind| kind.name == "latency").unwrap();
+    let read = |text| latency.read(&script.run, "us-east us-east", text).map(|change| change.value);
+    assert_eq!(read(" 1.5 s"), Ok(Span::millis(1_500).0));
+    assert_eq!(read("500"), Err("Enter a time with its unit, such as 250 ms or 2 s.".to_owned()));
+    assert_eq!(read("1h"), Err("Enter a time from 10 µs to 10 s.".to_owned()));
+    for wrong in
+        [change("replicas", "us-east/ORDERS", 4), change("storage", "x", 1), change("?", "", 0)]
+    {
+        assert!(Repeat::new(Arc::clone(&script), Some(&wrong)).is_err(), "{wrong:?}");
+    }
+}

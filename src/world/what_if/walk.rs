@@ -1,0 +1,118 @@
+//! A world that is walked through a run, with what study and repeat both have to know about it.
+
+use std::collections::BTreeMap;
+
+use crate::client::{self, Call, OpId, Outcome};
+use crate::kernel::{EventId, Machine, ProcId, Time};
+use crate::world::{Event, EventKind, Input, Note, World};
+
+/// A call that an action has made.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct MadeCall {
+    pub(super) op: OpId,
+    pub(super) has_ended: bool,
+    /// The reason why it failed. A publish has none: the results count those.
+    pub(super) failure: Option<String>,
+}
+
+/// A world, and the state of the calls that were made in it.
+#[derive(Debug, Clone)]
+pub(super) struct Walk {
+    pub(super) world: World,
+    /// The calls, by the index of their action.
+    pub(super) calls: BTreeMap<usize, MadeCall>,
+    /// The open ones, each with its action and whether it publishes.
+    open: BTreeMap<(ProcId, OpId), (usize, bool)>,
+    /// The time of the last step, and the number of steps at that time since the last action.
+    moment: (Time, u64),
+    /// The first event of the last step or input.
+    first_event: EventId,
+}
+
+impl Walk {
+    pub(super) fn new(world: World) -> Self {
+        let (first_event, moment) = (EventId(world.sim().trace().len()), (world.now(), 0));
+        Self { world, calls: BTreeMap::new(), open: BTreeMap::new(), moment, first_event }
+    }
+
+    /// Takes a step. Returns false if there is none.
+    pub(super) fn step(&mut self) -> bool {
+        let Some(at) = self.world.next_at() else { return false };
+        self.moment = (at, self.steps_at(at) + 1);
+        self.first_event = EventId(self.world.sim().trace().len());
+        let has_stepped = self.world.step();
+        self.note_ended_calls();
+        has_stepped
+    }
+
+    /// Applies an input of the action with this index.
+    pub(super) fn apply(&mut self, action: usize, input: &Input) {
+        if let Input::Call { client, call } = input
+            && self.world.check(input).is_ok()
+            && let Some(process) = self.world.process(client)
+            && let Some(op) = self.world.client(process).map(client::Client::next_op)
+        {
+            let publishes = matches!(call, Call::JsPublish { .. } | Call::JsPublishAll { .. });
+            self.open.insert((process, op), (action, publishes));
+            self.calls.insert(action, MadeCall { op, has_ended: false, failure: None });
+        }
+        self.first_event = EventId(self.world.sim().trace().len());
+        self.world.apply_input(input);
+        self.note_ended_calls();
+    }
+
+    /// Ends an action: steps are counted from here.
+    pub(super) fn end_action(&mut self) {
+        self.moment.1 = 0;
+    }
+
+    /// Returns the number of steps that were taken at this time since the last action.
+    pub(super) fn steps_at(&self, at: Time) -> u64 {
+        if self.moment.0 == at { self.moment.1 } else { 0 }
+    }
+
+    /// Returns the events of the last step or input.
+    pub(super) fn events(&self) -> impl Iterator<Item = &Event> {
+        self.world.sim().trace().since(self.first_event)
+    }
+
+    /// Returns the actions whose calls have not ended.
+    pub(super) fn open_calls(&self) -> impl Iterator<Item = usize> {
+        self.open.values().map(|(action, _)| *action)
+    }
+
+    /// Returns whether an action has made a call that has not ended.
+    pub(super) fn is_open(&self, action: usize) -> bool {
+        self.calls.get(&action).is_some_and(|call| !call.has_ended)
+    }
+
+    fn note_ended_calls(&mut self) {
+        if self.open.is_empty() {
+            return;
+        }
+        for event in self.world.sim().trace().since(self.first_event) {
+            if let EventKind::Note(Note::Client(client::Note::OpEnded { op, outcome })) =
+                &event.kind
+                && let Some((action, publishes)) = self.open.remove(&(event.place, *op))
+                && let Some(call) = self.calls.get_mut(&action)
+            {
+                call.has_ended = true;
+                call.failure = failure(outcome).filter(|_| !publishes);
+            }
+        }
+    }
+}
+
+/// Returns the reason why a call failed, if it did.
+pub(super) fn failure(outcome: &Outcome) -> Option<String> {
+    if let Some(error) = outcome.error() {
+        return Some(error.description.to_string());
+    }
+    match outcome {
+        Outcome::NoResponders => Some("no responders".to_owned()),
+        Outcome::TimedOut { .. } | Outcome::ConnectionLost => Some("no answer".to_owned()),
+        Outcome::Kv(Err(error)) => Some(error.to_string()),
+        Outcome::Object(Err(error)) => Some(error.to_string()),
+        _ => None,
+    }
+}
