@@ -174,7 +174,7 @@ impl Change {
     /// Why it is impossible, with the names that exist.
     pub fn inputs(&self, world: &World) -> Result<Vec<Input>, String> {
         let inputs = match self {
-            Self::Input(input) => vec![input.clone()],
+            Self::Input(input) => vec![with_full_names(input, world)?],
             Self::Leader { fault, cluster, domain, stream } => {
                 let process = leader(world, cluster.as_deref(), domain.as_deref(), stream)?;
                 vec![Input::Fault(Fault { at: vec![process], ..fault.clone() })]
@@ -189,7 +189,8 @@ impl Change {
             }
             Self::AddApp(app) => vec![Input::AddClient(app.spec(world)?)],
             Self::Link { a, b, change } => {
-                let ends = world.between(a, b).map_err(|why| why.to_string())?;
+                let (a, b) = (world.full_name(a)?, world.full_name(b)?);
+                let ends = world.between(&a, &b).map_err(|why| why.to_string())?;
                 let mut links = ends.iter().filter_map(|(a, b)| world.sim().link(*a, *b));
                 let now = links.next().map(|link| link.spec).unwrap_or_default();
                 let spec = LinkSpec {
@@ -198,7 +199,7 @@ impl Change {
                     loss: change.loss.unwrap_or(now.loss),
                     bandwidth: change.bandwidth.unwrap_or(now.bandwidth),
                 };
-                vec![Input::Link { a: a.clone(), b: b.clone(), spec }]
+                vec![Input::Link { a, b, spec }]
             }
         };
         for input in &inputs {
@@ -251,6 +252,30 @@ impl NewApp {
     }
 }
 
+/// Returns an input with the short names of servers written out, so that the log and links have full names.
+///
+/// # Errors
+/// The candidates of a name that fits several servers.
+pub fn with_full_names(input: &Input, world: &World) -> Result<Input, String> {
+    let mut input = input.clone();
+    let names: Vec<&mut String> = match &mut input {
+        Input::Fault(fault) => fault.at.iter_mut().collect(),
+        Input::Restart { process } | Input::Resume { process } => vec![process],
+        Input::Heal { a, b } | Input::Link { a, b, .. } => vec![a, b],
+        Input::AddClient(spec) => {
+            *spec = world.topology().with_cluster(spec.clone())?;
+            Vec::new()
+        }
+        _ => Vec::new(),
+    };
+    for name in names {
+        // A side of a partition is a list.
+        let members = name.split(',').map(|member| world.full_name(member));
+        *name = members.collect::<Result<Vec<_>, _>>()?.join(",");
+    }
+    Ok(input)
+}
+
 /// Returns the index of a cluster in the topology, by its name.
 fn cluster_of(world: &World, name: &str) -> Result<usize, String> {
     let clusters = &world.topology().clusters;
@@ -285,8 +310,9 @@ fn leader(
         return Err(format!("there is no such stream {stream:?}; there are {known}"));
     };
     if let Some(other) = found.next() {
-        let (one, other) = (path(view.cluster, stream), path(other.cluster, stream));
-        return Err(format!("which {stream}? Type {one} or {other}, or add --domain"));
+        let all = [view, other].into_iter().chain(found);
+        let all: Vec<String> = all.map(|view| path(view.cluster, stream)).collect();
+        return Err(format!("which {stream}? Type {}, or add --domain", all.join(" or ")));
     }
     let leader = view.leader().map(|leader| world.name(leader).to_owned());
     leader.ok_or_else(|| format!("{} has no leader now", path(view.cluster, stream)))

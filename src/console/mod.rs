@@ -42,7 +42,7 @@ mod world_facts;
 #[cfg(test)]
 mod tests;
 
-pub use change::{Change, LinkChange, NewApp};
+pub use change::{Change, LinkChange, NewApp, with_full_names};
 pub use complete::{Completion, complete};
 pub use echo::echo;
 pub use entry::{Entry, Output, State};

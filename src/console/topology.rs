@@ -45,7 +45,12 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
         (Verb::Topology, Some("chain")) => return Some(begin(LeafLayout::Chain, line.arg(1))),
         (Verb::Topology, _) => return shown(topology(world)),
         (Verb::FaultLs, _) => return shown(faults(world)),
-        (Verb::Link, Some("ls")) => return shown(links(world, line.arg(1))),
+        (Verb::Link, Some("ls")) => {
+            return match line.arg(1).map(|end| world.full_name(end)).transpose() {
+                Ok(end) => shown(links(world, end.as_deref())),
+                Err(why) => Some(CommandResult::wrong(why)),
+            };
+        }
         _ => {}
     }
     let change = Change::read(line)?;

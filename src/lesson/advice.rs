@@ -5,6 +5,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::samples::{self, Language};
 
 use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
+use super::guessing;
 use super::model::{Goal, Lesson, LessonAction, Part};
 use super::play::{LessonEvent, Playthrough};
 use super::prose::{self, Block, StyledText};
@@ -17,7 +18,7 @@ pub type Advice = (u32, String);
 
 /// Returns the warnings about a lesson's text.
 pub fn for_text(lesson: &Lesson) -> Vec<Advice> {
-    let mut found = Vec::new();
+    let mut found = guessing::advice(lesson);
     if lesson.takeaway.is_empty() {
         let why = "write takeaway: in the front matter, with what the reader has learnt in one or two lines";
         found.push((1, why.to_owned()));
@@ -45,6 +46,15 @@ pub fn for_text(lesson: &Lesson) -> Vec<Advice> {
         }
     }
     found
+}
+
+/// Returns the warnings about tasks that explain no miss.
+pub fn for_misses(lesson: &Lesson) -> Vec<Advice> {
+    let items = lesson.steps.iter().flat_map(|step| &step.items);
+    let bare =
+        items.filter(|item| matches!(&item.part, Part::Goal(goal) if goal.misses.is_empty()));
+    let what = "this task explains no mistake; add miss: with the reason for the likeliest one";
+    bare.map(|item| (item.line, what.to_owned())).collect()
 }
 
 /// Returns the warnings about the code that a lesson showed while it was played.

@@ -9,7 +9,7 @@ use crate::world::{History, TopologyError, World};
 use super::autoplay::Autoplay;
 use super::model::{Goal, Lesson, Part};
 use super::play::{LessonEvent, LogEntry, Playthrough, PollResult, WaitReason};
-use super::prose;
+use super::prose::{self, Block, StyledText, Target};
 
 /// The maximum number of the engine's steps in a lesson; far more than any lesson needs.
 const BUDGET: u64 = 2_000_000;
@@ -120,6 +120,7 @@ pub fn play_with(
     let (play, history) = (autoplay.play().clone(), autoplay.history().clone());
     failures.extend(play.failures().map(|(line, what)| (line, what.to_owned())));
     failures.extend(unexpected(&play));
+    failures.extend(ambiguous(&play));
     failures.extend(won_for_nothing(&play, &waited));
     if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
         failures.push((line(&play), "the lesson does not come to its end".to_owned()));
@@ -187,6 +188,25 @@ fn unexpected(play: &Playthrough) -> Vec<(u32, String)> {
             let what = format!("{query} is {value}, not {expected} as the lesson says");
             found.push((line, what));
         }
+    }
+    found
+}
+
+/// Returns the short names in links and code that fit several things at the moment they are shown.
+fn ambiguous(play: &Playthrough) -> Vec<(u32, String)> {
+    let mut found = Vec::new();
+    for (_, item, LogEntry { world, .. }) in play.passed_items() {
+        let link = |words: &StyledText| match &words.target {
+            Some(Target::Entity(kind, name)) => kind.full_name(name, world).err(),
+            _ => None,
+        };
+        let error = match &item.part {
+            Part::Prose(Block::Paragraph(text)) => text.iter().find_map(link),
+            Part::Prose(Block::List(points)) => points.iter().flatten().find_map(link),
+            Part::Code(all) => all.iter().find_map(|snippet| snippet.located(world).err()),
+            _ => None,
+        };
+        found.extend(error.map(|why| (item.line, why.to_string())));
     }
     found
 }

@@ -144,7 +144,7 @@ fn the_old_links_have_every_kind_of_input() {
         let app = apps.iter().find(|app| app.kind() == kind).expect(kind);
         for wanted in app.knobs() {
             let mut knobs = select!(inputs, Input::SetKnob { knob, .. } => knob);
-            assert!(knobs.any(|knob| knob == wanted.name), "no link sets {}", wanted.name);
+            assert!(knobs.any(|knob| wanted.is_called(knob)), "no link sets {}", wanted.name);
         }
     }
 }

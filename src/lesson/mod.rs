@@ -6,7 +6,8 @@
 //!   for inputs after every step, so that page and tests play alike.
 //! * [`Autoplay`]: a lesson that plays itself.
 //! * [`check`]: plays a lesson without a page and reports what differs from the author's text;
-//!   [`advice`]: warnings for authors.
+//!   [`advice`]: warnings for authors, with [`guessing`] for their questions.
+//! * [`attempt`]: what a learner's try at a task leads to; [`wrong_ways`]: tries that should not count.
 //! * [`index`]: the list of published lessons.
 //! * [`link`]: a session as a link.
 //! * [`show`]: the events a step is about, and the panels it needs.
@@ -14,11 +15,13 @@
 //! `docs/lessons.md` is the guide for authors.
 
 pub mod advice;
+pub mod attempt;
 mod autoplay;
 pub mod check;
 mod compare;
 pub mod condition;
 mod error;
+pub mod guessing;
 pub mod index;
 pub mod link;
 #[cfg(test)]
@@ -31,11 +34,13 @@ pub mod prose;
 pub(crate) mod sample;
 pub mod show;
 mod start;
+pub mod wrong_ways;
 
 pub use autoplay::Autoplay;
 pub use compare::first_difference;
 pub use error::LessonError;
 pub use model::{Item, Lesson, Part, Step};
 pub use play::{
-    ItemState, LessonEvent, LogEntry, Playthrough, PollResult, PredictionState, WaitReason,
+    ItemState, LessonEvent, LogEntry, MissReason, Playthrough, PollResult, PredictionState,
+    WaitReason,
 };

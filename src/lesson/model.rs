@@ -104,6 +104,16 @@ impl Lesson {
     pub fn item(&self, (step, item): (usize, usize)) -> Option<&Item> {
         self.steps.get(step)?.items.get(item)
     }
+
+    /// Returns its predictions in order, each with its step and its place there.
+    pub fn predictions(&self) -> impl Iterator<Item = ((usize, usize), &Prediction)> {
+        self.steps.iter().enumerate().flat_map(|(n, step)| {
+            step.items.iter().enumerate().filter_map(move |(place, item)| match &item.part {
+                Part::Ask(ask) => Some(((n, place), ask)),
+                _ => None,
+            })
+        })
+    }
 }
 
 /// A choice.
@@ -128,6 +138,24 @@ pub struct Goal {
     pub actions: Vec<LessonAction>,
     /// The maximum time for these actions to succeed.
     pub within: Span,
+    /// The likely ways to miss it, the most specific first.
+    pub misses: Vec<Miss>,
+}
+
+/// A way to miss a goal, with the reason that the learner is given.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Miss {
+    /// The line of the file.
+    pub line: u32,
+    /// The reason.
+    pub reason: Vec<StyledText>,
+    /// True if it destroys what the task needs, so that the step has to be taken again.
+    pub is_dead_end: bool,
+    /// The conditions by which it is recognised; all must hold. They count from the learner's last action,
+    /// those of a dead end from the moment the task appeared.
+    pub when: Vec<Condition>,
+    /// Actions that miss the goal in this way, which the checker plays.
+    pub example: Vec<LessonAction>,
 }
 
 /// An action on the world.

@@ -7,6 +7,8 @@
 
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 
+use crate::world::{AmbiguousName, World};
+
 use super::error::{ParseResult, unknown};
 
 /// A block of prose.
@@ -75,6 +77,20 @@ impl EntityKind {
         ("message", Self::Message, 2),
         ("leader", Self::Leader, 1),
     ];
+
+    /// Returns the name of such a thing with its cluster, if that was left out.
+    ///
+    /// # Errors
+    /// If several clusters have such a thing.
+    pub fn full_name(self, name: &str, world: &World) -> Result<String, AmbiguousName> {
+        let stream = match (self, name.split('/').collect::<Vec<_>>().as_slice()) {
+            (Self::Server, _) => return world.full_name(name),
+            (Self::Stream | Self::Leader, [stream]) | (Self::Message, [stream, _]) => *stream,
+            _ => return Ok(name.to_owned()),
+        };
+        let cluster = world.cluster_with_stream("", stream)?;
+        Ok(format!("{}/{name}", cluster.unwrap_or_default()))
+    }
 }
 
 /// The error for Markdown that has no place in the model.
@@ -148,7 +164,10 @@ fn read_target(target: &str) -> Result<Target, String> {
     let Some((_, thing, slashes)) = known else {
         return Err(unknown("kind of link", kind, EntityKind::ALL.iter().map(|(word, ..)| *word)));
     };
-    if name.is_empty() || name.matches('/').count() != *slashes {
+    // The cluster may be left out.
+    if name.is_empty()
+        || !(slashes.saturating_sub(1)..=*slashes).contains(&name.matches('/').count())
+    {
         let parts = ["NAME", "CLUSTER/NAME", "CLUSTER/STREAM/SEQUENCE"][*slashes];
         return Err(format!("write {kind}:{parts}, not {target:?}"));
     }
@@ -242,7 +261,7 @@ mod tests {
         let wrong = |text: &str| parse_inline(text, 9).unwrap_err();
         assert_eq!(wrong("[a](streams:x/y)").0, 9);
         assert!(wrong("[a](streams:x/y)").1.contains("there are cluster, server, app, stream"));
-        assert!(wrong("[a](stream:x)").1.contains("write stream:CLUSTER/NAME"));
+        assert!(wrong("[a](stream:x/y/z)").1.contains("write stream:CLUSTER/NAME"));
         assert!(wrong("[a](there)").1.contains("https://"));
     }
 }

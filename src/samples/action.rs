@@ -183,7 +183,8 @@ fn code_of(client: &Client, id: OpId, op: &OpRecord) -> Option<Code> {
             let subject = Value::Text(subject.clone());
             let code = Code::new(&core::SUBSCRIBE, vec![("subject", subject)]);
             let queue = queue.clone().map(Value::Text);
-            Some(code.with("queue", queue).with("count", max.map(number)))
+            let options = (queue.is_some() || max.is_some()).then_some(Value::Nothing);
+            Some(code.with("queue", queue).with("count", max.map(number)).with("options", options))
         }
         Made::Api { subject, body } => {
             let (of, endpoint) = endpoint(subject)?;
@@ -371,14 +372,6 @@ fn stored(op: &object::Op) -> Option<Code> {
         }
         _ => return None,
     };
-    let mut code = super::build::object(&op.bucket, &op.name, call);
-    if let Some(meta) = op.meta.as_ref() {
-        if let Some(description) = meta.description.as_ref() {
-            code.values.push(("description", Value::Text(description.clone())));
-        }
-        if !meta.headers.is_empty() {
-            code.values.push(("headers", Value::Headers(meta.headers.clone())));
-        }
-    }
-    Some(code)
+    let meta = op.meta.clone().unwrap_or_default();
+    Some(super::build::object(&op.bucket, &op.name, call, &meta))
 }

@@ -1,10 +1,12 @@
 //! Makes code from what a world has.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
-use crate::client::{Call as Made, Draft};
+use crate::client::object::{self as objects, CHUNK_SIZE, ObjectInfo, ObjectMeta};
+use crate::client::{Call as Made, Dialect, Draft};
 use crate::jetstream::store::{MessageStore, StoredMessage};
 use crate::kernel::Time;
 use crate::nats::Headers;
@@ -24,6 +26,7 @@ const LONG: usize = 2_000;
 /// Returns a call as code, with the names and values of this world, or nothing if they do not exist. `before`
 /// is an earlier world: the code changes what already existed then, and creates the rest.
 pub fn code(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<Code> {
+    let snippet = &snippet.located(world).ok()?;
     let cluster = snippet.cluster().and_then(|name| world.cluster_index(name));
     Some(code_of(snippet, world, before)?.at(world, cluster))
 }
@@ -66,7 +69,10 @@ fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<C
         }
         Snippet::Store { cluster, store } => stream_of(cluster, &format!("OBJ_{store}"))
             .map(|(now, was)| holder(store, &now, was.as_ref(), false)),
-        Snippet::Object { store, name, call, .. } => Some(object(store, name, *call)),
+        Snippet::Object { cluster, store, name, call } => {
+            let meta = stored_meta(world, cluster, store, name).unwrap_or_default();
+            Some(object(store, name, *call, &meta))
+        }
     }
 }
 
@@ -268,6 +274,7 @@ fn key_call(bucket: &str, key: &str, call: KeyCall, store: &MessageStore) -> Opt
     let value = if needs_value { last_value(store, &subject)? } else { String::new() };
     let revision = match call {
         KeyCall::Update => Some(store.last_of(&subject)?.seq),
+        KeyCall::GetRevision(revision) => Some(revision),
         _ => None,
     };
     Some(key_code(bucket, key, call, value, revision))
@@ -283,7 +290,7 @@ pub(super) fn key_code(
 ) -> Code {
     let call = match call {
         KeyCall::Put => &kv::PUT,
-        KeyCall::Get => &kv::GET,
+        KeyCall::Get | KeyCall::GetRevision(_) => &kv::GET,
         KeyCall::Create => &kv::CREATE,
         KeyCall::Update => &kv::UPDATE,
         KeyCall::Delete => &kv::DELETE,
@@ -309,16 +316,49 @@ fn last_value(store: &MessageStore, subject: &str) -> Option<String> {
     Some(String::from_utf8_lossy(&last.payload).into_owned())
 }
 
-/// Returns an operation on an object of a store.
-pub(super) fn object(store: &str, name: &str, call: ObjectCall) -> Code {
-    let call = match call {
-        ObjectCall::Put => &obj::PUT,
-        ObjectCall::Get => &obj::GET,
-        ObjectCall::Info => &obj::INFO,
-        ObjectCall::List => &obj::LIST,
-        ObjectCall::Delete => &obj::DELETE,
-    };
-    Code::new(call, vec![("bucket", text(store)), ("name", text(name))])
+/// Returns what an object was put with.
+fn stored_meta(world: &World, cluster: &str, store: &str, name: &str) -> Option<ObjectMeta> {
+    let view = world.stream(world.cluster_index(cluster)?, &objects::name::stream(store))?;
+    let message = view.best()?.stream.store().last_of(&objects::name::meta(store, name))?;
+    let info = ObjectInfo::read(&message.payload, Dialect::Python).ok()?;
+    Some(ObjectMeta {
+        headers: info.header_lines(),
+        max_chunk_size: info.options.map(|options| options.max_chunk_size),
+        description: info.description,
+        metadata: info.metadata,
+        ..ObjectMeta::default()
+    })
+}
+
+/// Returns an operation on an object of a store; only a put uses `meta`.
+pub(super) fn object(store: &str, name: &str, call: ObjectCall, meta: &ObjectMeta) -> Code {
+    let code =
+        |call: &'static Call| Code::new(call, vec![("bucket", text(store)), ("name", text(name))]);
+    match call {
+        ObjectCall::Put => with_meta(code(&obj::PUT), meta),
+        ObjectCall::Get => code(&obj::GET),
+        ObjectCall::Info => code(&obj::INFO),
+        ObjectCall::List => code(&obj::LIST),
+        ObjectCall::Delete => code(&obj::DELETE),
+    }
+}
+
+/// Adds what a put says about its object.
+fn with_meta(code: Code, meta: &ObjectMeta) -> Code {
+    let mut lists: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for (name, value) in &meta.headers {
+        lists.entry(name.clone()).or_default().push(value.clone());
+    }
+    let chunk = meta.max_chunk_size.filter(|size| ![0, CHUNK_SIZE].contains(size));
+    let (has_headers, plain) = (!lists.is_empty(), code.values.len());
+    let code = code
+        .with("description", meta.description.as_deref().filter(|own| !own.is_empty()).map(text))
+        .with("headers", has_headers.then(|| Value::Headers(meta.headers.clone())))
+        .with("lists", has_headers.then_some(Value::Lists(lists)))
+        .with("metadata", (!meta.metadata.is_empty()).then(|| Value::Pairs(meta.metadata.clone())))
+        .with("chunk", chunk.map(|size| number(size.into())));
+    let form = if code.values.len() > plain { "meta" } else { "plain" };
+    code.with(form, Some(Value::Nothing))
 }
 
 #[cfg(test)]

@@ -200,6 +200,10 @@ impl Code {
             }
             false
         });
+        // Not even the command has this part.
+        if self.value("metadata").is_some() && !own.contains("~metadata:") {
+            names.push("metadata");
+        }
         for name in names {
             out.push_str(&[language.comment(), " Not included: ", name, "\n"].concat());
         }

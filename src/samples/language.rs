@@ -133,7 +133,7 @@ impl Language {
     const fn importable(self) -> &'static str {
         match self {
             Self::Python => {
-                "nats.js.api ExternalStream ObjectMeta StreamSource SubjectTransform\n\
+                "nats.js.api ExternalStream ObjectMeta ObjectMetaOptions StreamSource SubjectTransform\n\
                  nats.js.errors KeyWrongLastSequenceError"
             }
             Self::Go => {
@@ -141,6 +141,7 @@ impl Language {
                  errors errors.\n\
                  fmt fmt.\n\
                  log =\n\
+                 os os.\n\
                  time time.\n\
                  \n\
                  github.com/nats-io/nats.go =\n\

@@ -83,6 +83,23 @@ pub(super) static STREAM: Table = Table {
             "?subject_transform",
             "transform-",
         ]),
+        option([
+            "max_consumers",
+            "MaxConsumers",
+            "max_consumers",
+            "max_consumers",
+            "max-consumers",
+        ]),
+        option(["first_seq", "FirstSeq", "first_seq", "?first_sequence", "first-sequence"]),
+        option(["deny_delete", "DenyDelete", "deny_delete", "deny_delete", "deny-delete"]),
+        option(["deny_purge", "DenyPurge", "deny_purge", "deny_purge", "deny-purge"]),
+        option([
+            "allow_rollup_hdrs",
+            "AllowRollup",
+            "allow_rollup_hdrs",
+            "allow_rollup",
+            "allow-rollup",
+        ]),
     ],
     silent: "name metadata allow_direct mirror_direct",
 };
@@ -119,6 +136,19 @@ pub(super) static CONSUMER: Table = Table {
         option(["max_waiting", "MaxWaiting", "max_waiting", "max_waiting", "max-waiting"])
             .default("512"),
         option(["headers_only", "HeadersOnly", "headers_only", "headers_only", "headers-only"]),
+        option([
+            "inactive_threshold",
+            "InactiveThreshold",
+            "inactive_threshold",
+            "inactive_threshold",
+            "~inactive-threshold",
+        ]),
+        option(["num_replicas", "Replicas", "num_replicas", "num_replicas", "replicas"]),
+        option(["mem_storage", "MemoryStorage", "mem_storage", "memory_storage", "memory"]),
+        option(["!", "MaxRequestBatch", "max_batch", "max_batch", "max-pull-batch"])
+            .json("max_batch"),
+        option(["!", "MaxRequestExpires", "max_expires", "max_expires", "~max-pull-expire"])
+            .json("max_expires"),
     ],
     silent: "name durable_name metadata",
 };

@@ -2,6 +2,7 @@
 //! inspector chooses them for the selected thing.
 
 use crate::kernel::Span;
+use crate::world::{AmbiguousName, World};
 
 /// A worker's answer to a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -121,6 +122,33 @@ pub enum Snippet {
 }
 
 impl Snippet {
+    /// Returns it with its cluster, if that is empty and one cluster has such a thing.
+    ///
+    /// # Errors
+    /// If several have one.
+    pub fn located(&self, world: &World) -> Result<Self, AmbiguousName> {
+        let mut located = self.clone();
+        let (cluster, prefix, name) = match &mut located {
+            Self::Stream { cluster, name: stream }
+            | Self::Consumer { cluster, stream, .. }
+            | Self::Get { cluster, stream, .. }
+            | Self::Info { cluster, stream } => (cluster, "", stream),
+            Self::Bucket { cluster, bucket } | Self::Key { cluster, bucket, .. } => {
+                (cluster, "KV_", bucket)
+            }
+            Self::Store { cluster, store } | Self::Object { cluster, store, .. } => {
+                (cluster, "OBJ_", store)
+            }
+            Self::Work { .. } | Self::Publish { .. } | Self::Subscribe { .. } => {
+                return Ok(located);
+            }
+        };
+        if cluster.is_empty() {
+            cluster.push_str(world.cluster_with_stream(prefix, name)?.unwrap_or_default());
+        }
+        Ok(located)
+    }
+
     /// Returns the name of the cluster of the thing, if the call is about one.
     pub(super) fn cluster(&self) -> Option<&str> {
         match self {
@@ -144,6 +172,8 @@ pub enum KeyCall {
     Put,
     /// Gets the value.
     Get,
+    /// Gets the value of this revision.
+    GetRevision(u64),
     /// Puts the value if the key has none.
     Create,
     /// Puts the value if the key has not changed since it was read.

@@ -256,11 +256,26 @@ fn a_value_that_looks_like_a_flag_comes_last() {
 }
 
 #[test]
+fn an_object_is_put_with_its_headers_in_every_language() {
+    let headers = vec![("Type".to_owned(), "png".to_owned())];
+    let meta = crate::client::object::ObjectMeta { headers, ..Default::default() };
+    let code = build::object("files", "a", ObjectCall::Put, &meta);
+    assert!(
+        python(&code).contains(r#"ObjectMeta(headers={"Type": ["png"]})"#),
+        "{}",
+        python(&code)
+    );
+    for text in Language::ALL.map(|language| code.text(language)) {
+        assert!(text.contains("png") && !text.contains("Not included"), "{text}");
+    }
+}
+
+#[test]
 fn a_flag_keeps_its_value() {
     let key = |key, revision| build::key_code("b", key, KeyCall::Get, String::new(), revision);
     assert_eq!(cli(&key("a", Some(3))), "nats kv get b a --revision 3\n");
     assert_eq!(cli(&key("-a", Some(3))), "nats kv get b --revision 3 -- -a\n");
-    let described = build::object("files", "a", ObjectCall::Put)
+    let described = build::object("files", "a", ObjectCall::Put, &Default::default())
         .with("description", Some(value::Value::Text("-x".to_owned())));
     assert_eq!(cli(&described), "nats object put files a --description=-x\n");
 }

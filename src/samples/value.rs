@@ -1,5 +1,7 @@
 //! Values in each language: texts, numbers, durations, options of a configuration.
 
+use std::collections::BTreeMap;
+
 use crate::nats::time::go_duration;
 
 use super::Language;
@@ -33,6 +35,10 @@ pub(super) enum Value {
     Fields(Vec<Field>),
     /// Headers, each an item or a line.
     Headers(Vec<(String, String)>),
+    /// The entries of a map from texts to texts, each an item.
+    Pairs(BTreeMap<String, String>),
+    /// The entries of a map from texts to lists of texts, each an item; for Python and Go.
+    Lists(BTreeMap<String, Vec<String>>),
 }
 
 /// An option of a configuration.
@@ -102,6 +108,22 @@ impl Value {
             Self::Headers(headers) => {
                 headers.iter().flat_map(|one| header(language, one)).collect()
             }
+            Self::Pairs(pairs) => {
+                let quoted = |text: &String| Self::Text(text.clone()).line(language, true);
+                let entry = |(name, value)| match language {
+                    Language::Rust => group("(", vec![quoted(name), quoted(value)]),
+                    _ => [quoted(name), text(": "), quoted(value)].concat(),
+                };
+                pairs.iter().map(entry).collect()
+            }
+            Self::Lists(lists) => {
+                let quoted = |text: &String| vec![Piece::Literal(string(language, text))];
+                let open = if language == Language::Go { ": {" } else { ": [" };
+                let entry = |(name, values): (&String, &Vec<String>)| {
+                    [quoted(name), group(open, values.iter().map(quoted).collect())].concat()
+                };
+                lists.iter().map(entry).collect()
+            }
             Self::Payload(payload) => {
                 let quoted = vec![Piece::Literal(string(language, payload))];
                 vec![match language {
@@ -156,7 +178,7 @@ impl Value {
                 group(begins.of(language), values.collect())
             }
             Self::Object(begins, fields, _) => object(begins.of(language), language, fields),
-            Self::Fields(_) | Self::Headers(_) => Line::new(),
+            Self::Fields(_) | Self::Headers(_) | Self::Pairs(_) | Self::Lists(_) => Line::new(),
         }
     }
 

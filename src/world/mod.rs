@@ -13,6 +13,7 @@ mod leaf_layout;
 mod limits;
 mod node;
 pub mod scenes;
+mod short_names;
 mod sourcing_view;
 mod topology;
 mod view;
@@ -29,6 +30,7 @@ pub use consumer_view::{ConsumerReplica, ConsumerView};
 pub use input::{FAULTS, Fault, FaultKind, Input, InputError, faults};
 pub use leaf_layout::LeafLayout;
 pub use node::{Node, NodeInput, NodeTimer, Note};
+pub use short_names::AmbiguousName;
 pub use sourcing_view::SourcingView;
 pub use topology::{
     ClientSpec, Cluster, ClusterLink, LinkKind, Role, Setup, Topology, TopologyError,

@@ -50,7 +50,7 @@ journey("an action appears as code, with the forms that fail", async (page) => {
   await prompt.fill("kv add config");
   await prompt.press("Enter");
   await calls(page).locator("pre", { hasText: 'create_key_value(' }).waitFor();
-  await calls(page).getByText("Another form that you may have seen fails").click();
+  await calls(page).getByText("A common mistake with this call").click();
   await calls(page).getByText("With nats-py 2.16 it is").waitFor();
 
   await prompt.fill('await kv.put("db.host", b"db-1")');

@@ -143,7 +143,7 @@ fn knobs_turned_while_it_runs_give_the_same_world_every_time() {
         let turns = [
             ("worker-1", "crash", "30%"),
             ("worker-2", "nak", "1/2"),
-            ("shop", "rate", "200ms"),
+            ("shop", "every", "200ms"),
             ("worker-3", "processing", "50ms"),
             ("worker-3", "running", "off"),
             ("worker-1", "restart", "500ms"),
@@ -207,7 +207,7 @@ fn action() -> impl Strategy<Value = Action> {
         (prop::sample::select(vec!["crash", "nak"]), percent),
         (Just("processing"), (0..3_000u32).prop_map(|n| format!("{n}ms"))),
         (Just("batch"), (1..6u32).prop_map(|n| n.to_string())),
-        (Just("hold"), (1..9u32).prop_map(|n| n.to_string())),
+        (Just("max-in-flight"), (1..9u32).prop_map(|n| n.to_string())),
         (Just("in-progress"), prop::sample::select(vec!["none".to_owned(), "700ms".to_owned()])),
         (Just("running"), prop::sample::select(vec!["on".to_owned(), "off".to_owned()])),
         (Just("restart"), prop::sample::select(vec!["none".to_owned(), "1s".to_owned()])),
@@ -248,7 +248,7 @@ proptest! {
         let mut topology = work_queue(20);
         topology.seed = seed;
         let mut cluster = Cluster::start(topology);
-        cluster.client("shop").set("rate", "300ms");
+        cluster.client("shop").set("every", "300ms");
         for (action, wait) in &actions {
             // An action may be impossible by now; then nothing happens.
             let _ = cluster.world.try_apply_input(&action.input());
@@ -257,7 +257,7 @@ proptest! {
         cluster.heal();
         for worker in ["worker-1", "worker-2", "worker-3"] {
             for (knob, value) in
-                [("crash", "0%"), ("nak", "0%"), ("processing", "500ms"), ("running", "on"), ("hold", "2"), ("batch", "1")]
+                [("crash", "0%"), ("nak", "0%"), ("processing", "500ms"), ("running", "on"), ("max-in-flight", "2"), ("batch", "1")]
             {
                 cluster.client(worker).set(knob, value);
             }

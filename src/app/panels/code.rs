@@ -73,8 +73,8 @@ fn listing(code: Code, width: usize) -> impl IntoView {
         let notes: Vec<_> = code.notes(language.get()).map(note).collect();
         (!notes.is_empty()).then(|| {
             let title = match notes.len() {
-                1 => "Another form that you may have seen fails".to_owned(),
-                count => format!("{count} other forms that you may have seen fail"),
+                1 => "A common mistake with this call".to_owned(),
+                count => format!("{count} common mistakes with this call"),
             };
             view! { <details class="listing__notes"><summary>{title}</summary>{notes}</details> }
         })
@@ -94,8 +94,8 @@ fn listing(code: Code, width: usize) -> impl IntoView {
 fn note(note: &Note) -> impl IntoView + use<> {
     view! {
         <p>
-            "You may have seen " <code>{note.wrong}</code> ". With " {note.client()} " it is " <code>{note.right}</code>
-            ", because " {note.reason} "."
+            "With " {note.client()} ", don't write " <code>{note.wrong}</code> ". Write "
+            <code>{note.right}</code> ", because " {note.reason} "."
         </p>
     }
 }

@@ -9,7 +9,8 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::Parser;
-use windtunnel::lesson::{Lesson, advice, check};
+use windtunnel::lesson::attempt::{self, Attempt};
+use windtunnel::lesson::{Lesson, Playthrough, advice, check, prose, wrong_ways};
 use windtunnel::view::{LONGEST_WAIT_MS, pacing};
 
 /// Works with Windtunnel's lessons without the page.
@@ -21,6 +22,9 @@ enum Cli {
         /// The lessons' Markdown files
         #[arg(required = true)]
         files: Vec<String>,
+        /// Also try destructive and lazy answers to every task
+        #[arg(long)]
+        wrong_ways: bool,
     },
     /// Write the code that lessons show as programs in every language, for the tests in tests/clients
     Programs {
@@ -34,8 +38,8 @@ enum Cli {
 
 fn main() -> Result<()> {
     match Cli::parse() {
-        Cli::Check { files } => {
-            let results = files.iter().filter_map(|file| check_file(file).err());
+        Cli::Check { files, wrong_ways } => {
+            let results = files.iter().filter_map(|file| check_file(file, wrong_ways).err());
             let failed = results.inspect(|error| println!("{error:#}")).count();
             println!("{} passed, {failed} failed", files.len() - failed);
             ensure!(failed == 0, "not all lessons pass");
@@ -51,9 +55,12 @@ fn read_lesson(file: &str) -> Result<Arc<Lesson>> {
 }
 
 /// Plays a lesson and prints a report.
-fn check_file(file: &str) -> Result<()> {
+fn check_file(file: &str, wrong_ways: bool) -> Result<()> {
     let lesson = read_lesson(file)?;
-    let played = check::play(&lesson).map_err(|error| anyhow!("{file}: {error}"))?;
+    let mut played = check::play(&lesson).map_err(|error| anyhow!("{file}: {error}"))?;
+    let misses = attempt::tasks(&played.play).into_iter().flat_map(|task| task.check_misses());
+    played.report.outcomes.extend(misses);
+    played.report.outcomes.sort();
     let report = &played.report;
     println!("{}. {} ({} min)", lesson.order, lesson.title, lesson.minutes);
     for (n, (step, (title, time))) in lesson.steps.iter().zip(&report.steps).enumerate() {
@@ -63,15 +70,34 @@ fn check_file(file: &str) -> Result<()> {
         let mark = if outcome.fine { "ok    " } else { "WRONG " };
         println!("  {file}:{}: {mark}{}", outcome.line, outcome.what);
     }
-    for (line, what) in
-        advice::for_text(&lesson).into_iter().chain(advice::for_samples(&played.play))
-    {
+    let advice =
+        [advice::for_text(&lesson), advice::for_misses(&lesson), advice::for_samples(&played.play)];
+    for (line, what) in advice.concat() {
         println!("  {file}:{line}: advice {what}");
     }
     println!("  {} steps of the engine, digest {:016x}", report.engine_steps, report.digest);
     let is_well_paced = print_waits(&lesson)?;
-    ensure!(report.is_ok() && is_well_paced, "{file} does not pass");
+    let is_strict = !wrong_ways || print_wrong_ways(file, &played.play);
+    ensure!(report.is_ok() && is_well_paced && is_strict, "{file} does not pass");
     Ok(())
+}
+
+/// Prints what each wrong way of each task leads to. Returns whether none gets a tick and then a false text.
+fn print_wrong_ways(file: &str, author: &Playthrough) -> bool {
+    let mut is_strict = true;
+    for task in attempt::tasks(author) {
+        for (way, attempt) in wrong_ways::play(&task) {
+            is_strict &= !matches!(attempt, Attempt::DoneButFalse(_));
+            let result = match attempt {
+                Attempt::Done => format!("counts {way}"),
+                Attempt::DoneButFalse(what) => format!("WRONG  {way} counts, but then {what}"),
+                Attempt::Missed(Some(why)) => format!("misses {way}: {}", prose::plain(&why.text)),
+                Attempt::Missed(None) => format!("misses {way}"),
+            };
+            println!("  {file}:{}: {result}", task.line);
+        }
+    }
+    is_strict
 }
 
 /// Prints how long a reader waits, and the captions shown meanwhile. Returns whether the lesson ends and no

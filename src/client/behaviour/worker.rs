@@ -98,7 +98,7 @@ impl Worker {
                 return Err(format!("{filter:?} is not a subject or pattern"));
             }
         }
-        for (what, number) in [("batch", self.batch), ("max_in_hand", self.max_in_hand)] {
+        for (what, number) in [("batch", self.batch), ("max-in-flight", self.max_in_hand)] {
             if !(1..=Self::IN_HAND_MAX).contains(&number) {
                 return Err(format!("{what} is 1 to {}, not {number}", Self::IN_HAND_MAX));
             }

@@ -75,6 +75,7 @@ const PUT: Command = Command {
         Flag::new("text", Kind::Text, "Use this text as content"),
         Flag::new("size", Kind::Bytes, "Only here: use this many random bytes instead of a file"),
         Flag::new("seed", Kind::Number, "Choose other random bytes").default("0"),
+        Flag::new("metadata", Kind::Pair, "Only here: metadata, as name=value").many(),
     ]],
     ..Command::new(
         "put",

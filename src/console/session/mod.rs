@@ -279,7 +279,10 @@ impl Session {
                 return Ok((fixed(lines, fine), None));
             }
             Verb::ServerInfo => {
-                let (lines, found) = servers::info(&invocation, &facts);
+                let (lines, found) = match world.full_name(invocation.arg(0).unwrap_or_default()) {
+                    Ok(_) => servers::info(&invocation, &facts),
+                    Err(why) => (vec![Line::error(why)], false),
+                };
                 return Ok((fixed(lines, found), None));
             }
             _ => {}

@@ -19,7 +19,7 @@ mod value;
 mod viewed;
 
 use crate::kernel::Time;
-use crate::world::World;
+use crate::world::{AmbiguousName, World};
 
 pub use attributes::{ATTRIBUTES, Attribute, SelectorKind};
 pub use context::{Context, ViewedItem};
@@ -74,8 +74,22 @@ impl Condition {
         parse::condition(text, line)
     }
 
-    /// Returns whether it holds in this world.
+    /// Checks that each name without a cluster fits at most one thing of this world.
+    ///
+    /// # Errors
+    /// The first name that fits several.
+    pub fn check_names(&self, world: &World) -> Result<(), AmbiguousName> {
+        self.queries().try_for_each(|query| match query {
+            Query::Of(thing, _) | Query::Looked(thing) => thing.located(world).map(drop),
+            Query::Event { .. } | Query::Elapsed => Ok(()),
+        })
+    }
+
+    /// Returns whether it holds in this world; never if a name in it is ambiguous.
     pub fn holds(&self, world: &World, context: &Context) -> bool {
+        if self.check_names(world).is_err() {
+            return false;
+        }
         let found = self.tests.first().and_then(|test| test.left.found(world));
         let holds = match found {
             None => self.tests.iter().all(|test| test.holds(world, context)),
@@ -88,6 +102,9 @@ impl Condition {
 
     /// Returns the current values, for a message that explains why it does not hold: `messages is 2`.
     pub fn describe_values(&self, world: &World, context: &Context) -> String {
+        if let Err(why) = self.check_names(world) {
+            return why.to_string();
+        }
         let found = self.tests.first().and_then(|test| test.left.found(world));
         let tests: Vec<Test> = match found {
             None => self.tests.clone(),
@@ -146,6 +163,10 @@ impl Test {
             None => left.is_truthy(),
             Some((operator, term)) => {
                 let right = match term {
+                    // The servers that one thing can have differ by their short names.
+                    Term::Literal(Value::Text(short)) if self.is_short_name_of(short, &left) => {
+                        left.clone()
+                    }
                     Term::Literal(value) => value.clone(),
                     Term::Query(query) => query.answer(world, context),
                     Term::Before(by) => self.before(context, operator.is_ordered(), *by),
@@ -154,6 +175,13 @@ impl Test {
             }
         };
         holds != self.negated
+    }
+
+    /// Returns whether it asks for a server, and a text is the short name of the one that it has found.
+    fn is_short_name_of(&self, short: &str, found: &Value) -> bool {
+        let (Query::Of(_, property), Value::Text(full)) = (&self.left, found) else { return false };
+        matches!(property.attribute.name, "leader" | "server")
+            && full.split_once('/').is_some_and(|(_, name)| name == short)
     }
 
     /// Returns the value before, plus `by`. A number that did not exist counts as 0 in `<`, `>` and sums, so

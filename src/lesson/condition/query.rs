@@ -84,12 +84,16 @@ impl Query {
     /// Returns its answer in this world.
     pub fn answer(&self, world: &World, context: &Context) -> Value {
         match self {
-            Self::Of(thing, property) => thing.answer(world, property),
+            Self::Of(thing, property) => {
+                thing.located(world).map_or(Value::None, |thing| thing.answer(world, property))
+            }
             Self::Event { kind, words } => {
                 Value::Number(events::count(world, kind, words, context.event))
             }
             Self::Elapsed => Value::Span(world.now().since(context.at)),
-            Self::Looked(thing) => Value::Flag(viewed::at(world, context, thing)),
+            Self::Looked(thing) => Value::Flag(
+                thing.located(world).is_ok_and(|thing| viewed::at(world, context, &thing)),
+            ),
         }
     }
 
@@ -112,7 +116,7 @@ impl Query {
     /// Returns the matching things in this world, if it may ask for several.
     pub(super) fn found(&self, world: &World) -> Option<Vec<Selector>> {
         match self {
-            Self::Of(thing, _) if thing.is_any() => Some(thing.found(world)),
+            Self::Of(thing, _) if thing.is_any() => Some(thing.located(world).ok()?.found(world)),
             _ => None,
         }
     }

@@ -1,10 +1,11 @@
 //! The things a condition is about, by their names. The name `*` matches any.
 
+use std::borrow::Cow;
 use std::fmt;
 
 use crate::lesson::error::unknown;
 use crate::nats::subject;
-use crate::world::World;
+use crate::world::{AmbiguousName, World};
 
 use super::attributes::{Attribute, SelectorKind};
 use super::{Value, bucket, lookup};
@@ -25,7 +26,8 @@ pub enum MessagePosition {
     Any,
 }
 
-/// A thing of the world, by its name and those of the things it belongs to.
+/// A thing of the world, by its name and those of the things it belongs to. The cluster is empty if it was
+/// left out.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Selector {
     /// A stream: its cluster, its name.
@@ -73,9 +75,12 @@ impl Selector {
             .split_first()
             .map_or(("", ""), |(path, rest)| (*path, rest.first().copied().unwrap_or_default()));
         let wanted = usage.split(' ').next().unwrap_or_default();
-        let parts: Vec<&str> = path.split('/').collect();
-        let fits = parts.len() == wanted.split('/').count();
-        if !fits || parts.iter().any(|part| part.is_empty()) {
+        let mut parts: Vec<&str> = path.split('/').collect();
+        let has_gap = parts.contains(&"");
+        if parts.len() + 1 == wanted.split('/').count() {
+            parts.insert(0, "");
+        }
+        if has_gap || parts.len() != wanted.split('/').count() {
             return Err(format!("{path:?} is no {wanted}"));
         }
         let part = |n: usize| parts.get(n).map_or_else(String::new, |part| (*part).to_owned());
@@ -104,6 +109,38 @@ impl Selector {
         }
     }
 
+    /// Returns it with its cluster, if that was left out and one cluster has such a thing.
+    pub(super) fn located(&self, world: &World) -> Result<Cow<'_, Self>, AmbiguousName> {
+        let (prefix, name) = match self {
+            Self::Stream(c, name) | Self::Message(c, name, _) | Self::Consumer(c, name, _)
+                if c.is_empty() =>
+            {
+                (Some(""), name)
+            }
+            Self::Key(c, name, _) if c.is_empty() => (Some("KV_"), name),
+            Self::Store(c, name) | Self::Object(c, name, _) if c.is_empty() => (Some("OBJ_"), name),
+            Self::Server(c, name) if c.is_empty() => (None, name),
+            _ => return Ok(Cow::Borrowed(self)),
+        };
+        let found = match prefix {
+            _ if name == ANY => Some(ANY),
+            Some(prefix) => world.cluster_with_stream(prefix, name)?,
+            None => world.topology().cluster_with_server(name)?,
+        };
+        let mut located = self.clone();
+        if let Self::Stream(cluster, _)
+        | Self::Message(cluster, ..)
+        | Self::Consumer(cluster, ..)
+        | Self::Server(cluster, _)
+        | Self::Key(cluster, ..)
+        | Self::Store(cluster, _)
+        | Self::Object(cluster, ..) = &mut located
+        {
+            cluster.push_str(found.unwrap_or_default());
+        }
+        Ok(Cow::Owned(located))
+    }
+
     /// Returns whether it has a wildcard.
     pub(super) fn is_any(&self) -> bool {
         match self {
@@ -116,7 +153,7 @@ impl Selector {
     }
 
     /// Returns the things in this world that it matches.
-    pub(super) fn found(&self, world: &World) -> Vec<Self> {
+    pub(in crate::lesson) fn found(&self, world: &World) -> Vec<Self> {
         match self {
             Self::Stream(cluster, name) => lookup::streams(world, cluster, name)
                 .map(|(c, view)| Self::Stream(c, view.name.to_string()))
@@ -239,21 +276,20 @@ impl fmt::Display for MessagePosition {
 impl fmt::Display for Selector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} ", self.noun().name())?;
-        match self {
+        let path = match self {
             Self::Stream(cluster, name)
             | Self::Server(cluster, name)
-            | Self::Store(cluster, name) => {
-                write!(f, "{cluster}/{name}")
-            }
-            Self::Message(cluster, stream, place) => write!(f, "{cluster}/{stream} {place}"),
-            Self::Consumer(cluster, stream, name) => write!(f, "{cluster}/{stream}/{name}"),
-            Self::App(name) => f.write_str(name),
-            Self::Key(cluster, bucket, key) => write!(f, "{cluster}/{bucket} {key}"),
+            | Self::Store(cluster, name) => format!("{cluster}/{name}"),
+            Self::Message(cluster, stream, place) => format!("{cluster}/{stream} {place}"),
+            Self::Consumer(cluster, stream, name) => format!("{cluster}/{stream}/{name}"),
+            Self::App(name) => name.clone(),
+            Self::Key(cluster, bucket, key) => format!("{cluster}/{bucket} {key}"),
             Self::Object(cluster, store, name) => {
                 let name = shlex::try_quote(name).unwrap_or(name.into());
-                write!(f, "{cluster}/{store} {name}")
+                format!("{cluster}/{store} {name}")
             }
-        }
+        };
+        f.write_str(path.trim_start_matches('/'))
     }
 }
 

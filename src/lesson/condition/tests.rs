@@ -209,7 +209,7 @@ fn wrong_conditions_say_what_would_be_right() {
     for (text, says) in [
         ("streams us-east/X messages", "there are stream, message, consumer, server"),
         ("stream us-east/X", "write: stream CLUSTER/STREAM ATTRIBUTE"),
-        ("stream X messages", "no CLUSTER/STREAM"),
+        ("stream a/b/X messages", "no CLUSTER/STREAM"),
         ("stream us-east/X message == 1", "there are exists, messages"),
         ("stream us-east/X messages = 1", "equal is written =="),
         ("stream us-east/X messages == two", "is a number, not a text"),

@@ -10,7 +10,7 @@ use crate::world::Input;
 use super::app;
 
 /// Parses a line of a goal's `do`: `run …`, `app …`, `set …`, `fault …` or `until …`.
-pub(super) fn any(number: u32, line: &str) -> ParseResult<LessonAction> {
+pub(in crate::lesson) fn any(number: u32, line: &str) -> ParseResult<LessonAction> {
     let (kind, rest) = line.split_once(' ').unwrap_or((line, ""));
     of_kind(kind, number, rest.trim(), None)
 }

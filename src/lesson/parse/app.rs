@@ -1,15 +1,9 @@
-//! Apps and their knobs: `NAME CLUSTER[/SERVER] KIND KNOB=VALUE…`.
+//! Apps and their settings: `NAME CLUSTER[/SERVER] KIND SETTING=VALUE…`.
 //!
-//! The knobs are the fields of [`Behaviour`], with `-` for `_`. The JSON parser of [`Behaviour`] rejects
-//! unknown ones, so that there is no second list to keep up to date.
-
-use serde::Deserialize;
-use serde_json::{Map, Value, json};
+//! The settings are those of the console and the page: [`Behaviour::set`] reads them all.
 
 use crate::client::Behaviour;
-use crate::kernel::Ratio;
 use crate::lesson::error::{ParseResult, unknown};
-use crate::nats::time::parse_duration;
 use crate::world::{ClientSpec, Role};
 
 const KINDS: &[&str] = &Behaviour::KINDS;
@@ -21,7 +15,7 @@ pub(super) fn app(number: u32, line: &str) -> ParseResult<ClientSpec> {
     let wrong = |what: String| (number, what);
     let words = shlex::split(line).ok_or_else(|| wrong("a quote is not closed".to_owned()))?;
     let [name, place, kind, knobs @ ..] = words.as_slice() else {
-        let form = "NAME CLUSTER[/SERVER] KIND KNOB=VALUE…";
+        let form = "NAME CLUSTER[/SERVER] KIND SETTING=VALUE…";
         return Err(wrong(format!("an app is written {form}, not {line:?}")));
     };
     let (cluster, server) = match place.split_once('/') {
@@ -43,7 +37,7 @@ pub(super) fn app(number: u32, line: &str) -> ParseResult<ClientSpec> {
     if kind == CLIENT {
         return match knobs.first() {
             None => Ok(spec),
-            Some((name, _)) => Err(wrong(format!("a client has no knobs, so no {name:?}"))),
+            Some((name, _)) => Err(wrong(format!("a client has no settings, so no {name:?}"))),
         };
     }
     // A publisher without a rate publishes when its button is pressed.
@@ -53,12 +47,12 @@ pub(super) fn app(number: u32, line: &str) -> ParseResult<ClientSpec> {
             None => Ok(spec),
             Some((name, _)) => {
                 let known = ["subject", "text", "every"];
-                Err(wrong(unknown("knob of a publisher with a button", name, known)))
+                Err(wrong(unknown("setting of a publisher with a button", name, known)))
             }
         };
     }
-    let behaviour = with_knobs(json!({ "does": kind }), &knobs).map_err(wrong)?;
-    spec.behaviour = Some(behaviour);
+    let behaviour = Behaviour::of_kind(kind).and_then(|usual| set_knobs(&usual, &knobs));
+    spec.behaviour = Some(behaviour.map_err(wrong)?);
     Ok(spec)
 }
 
@@ -72,7 +66,7 @@ fn button(knobs: &mut Vec<(String, String)>) -> Result<(String, String), String>
     Ok((subject, take("text").unwrap_or_else(|| "{\"id\":{{Count}}}".to_owned())))
 }
 
-/// Parses `APP KNOB=VALUE…`, the line that changes knobs of an app.
+/// Parses `APP SETTING=VALUE…`, the line that changes knobs of an app.
 pub(super) fn knob_changes(
     number: u32,
     line: &str,
@@ -82,7 +76,7 @@ pub(super) fn knob_changes(
         [app, knobs @ ..] if !knobs.is_empty() => {
             Ok((app.clone(), pairs(knobs).map_err(|why| (number, why))?))
         }
-        _ => Err((number, format!("knobs are turned by APP KNOB=VALUE…, not {line:?}"))),
+        _ => Err((number, format!("settings are changed by APP SETTING=VALUE…, not {line:?}"))),
     }
 }
 
@@ -94,80 +88,24 @@ pub(in crate::lesson) fn set_knobs(
     behaviour: &Behaviour,
     knobs: &[(String, String)],
 ) -> Result<Behaviour, String> {
-    with_knobs(json!(behaviour), knobs)
+    let mut behaviour = behaviour.clone();
+    knobs.iter().try_for_each(|(name, value)| behaviour.set(name, value))?;
+    Ok(behaviour)
 }
 
 fn pairs(words: &[String]) -> Result<Vec<(String, String)>, String> {
     let pairs = words.iter().map(|word| match word.split_once('=') {
         Some((name, value)) => Ok((name.to_owned(), value.to_owned())),
-        None => Err(format!("a knob is written NAME=VALUE, not {word:?}")),
+        None => Err(format!("a setting is written NAME=VALUE, not {word:?}")),
     });
     pairs.collect()
-}
-
-fn with_knobs(mut behaviour: Value, knobs: &[(String, String)]) -> Result<Behaviour, String> {
-    let Some(fields) = behaviour.as_object_mut() else { return Err("no behaviour".to_owned()) };
-    let subscribes = fields.get("does").is_some_and(|does| does == "subscriber");
-    for (name, text) in knobs {
-        match name.as_str() {
-            "does" => return Err("what an app is cannot be turned".to_owned()),
-            "subject" | "queue" if subscribes => in_core(fields, name, text),
-            "ordered" | "ordered-pull" | "ephemeral" if subscribes => {
-                let mut source = json!({ "stream": text });
-                let kind = name.trim_end_matches("-pull");
-                if kind != name {
-                    source["pull"] = Value::from(true);
-                }
-                fields.insert("source".to_owned(), json!({ kind: source }));
-            }
-            // Workers do not create a consumer that a lesson creates with its own command.
-            _ => {
-                let (field, value) = (name.replace('-', "_"), value(name, text));
-                // By itself first, because the error does not name the field.
-                let alone = json!({ "does": fields.get("does"), &field: value });
-                Behaviour::deserialize(alone).map_err(|why| format!("{name}: {why}"))?;
-                fields.insert(field, value);
-            }
-        }
-    }
-    let behaviour = Behaviour::deserialize(behaviour).map_err(|why| why.to_string())?;
-    behaviour.check()?;
-    Ok(behaviour)
-}
-
-fn in_core(fields: &mut Map<String, Value>, name: &str, text: &str) {
-    let source = fields.entry("source").or_insert_with(|| json!({ "core": {} }));
-    if let Some(core) = source.get_mut("core").and_then(Value::as_object_mut) {
-        core.insert(name.to_owned(), Value::from(text));
-    }
-}
-
-/// Parses the value of a knob: `none`, `yes`, `no`, `3`, `2s`, `10%`, or a text.
-fn value(name: &str, text: &str) -> Value {
-    let is_text = matches!(
-        name,
-        "subject" | "text" | "stream" | "consumer" | "mode" | "bucket" | "key" | "value"
-    );
-    let percent = text.strip_suffix('%').and_then(|number| number.parse().ok());
-    match text {
-        _ if is_text => Value::from(text),
-        "none" => Value::Null,
-        "yes" => Value::Bool(true),
-        "no" => Value::Bool(false),
-        _ => match (text.parse::<u64>(), percent, parse_duration(text)) {
-            (Ok(number), ..) => Value::from(number),
-            (_, Some(percent), _) => json!(Ratio::percent(percent)),
-            (.., Some(nanos)) => Value::from(nanos),
-            _ => Value::from(text),
-        },
-    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::client::behaviour::Source;
-    use crate::kernel::Span;
+    use crate::kernel::{Ratio, Span};
 
     fn behaviour(line: &str) -> Result<Behaviour, String> {
         let spec = app(1, line).map_err(|(_, why)| why)?;
@@ -177,7 +115,7 @@ mod tests {
     #[test]
     fn knobs_are_those_of_the_behaviour() {
         let line =
-            "w1 us-east worker stream=TASKS processing=2s crash=25% restart=none max-in-hand=2";
+            "w1 us-east worker stream=TASKS processing=2s crash=25% restart=none max-in-flight=2";
         let Ok(Behaviour::Worker(worker)) = behaviour(line) else { panic!("a worker") };
         assert_eq!(worker.processing, Span::secs(2));
         assert_eq!(worker.crash, Ratio::percent(25));
@@ -190,7 +128,7 @@ mod tests {
             Ok(Behaviour::Subscriber(_))
         ));
         for (knob, asks) in [("ordered", false), ("ordered-pull", true)] {
-            let line = format!("e us-east subscriber {knob}=TASKS");
+            let line = format!("e us-east subscriber source={knob} stream=TASKS");
             let Ok(Behaviour::Subscriber(reader)) = behaviour(&line) else { panic!("{line}") };
             assert!(matches!(reader.source, Source::Ordered { pull, .. } if pull == asks));
         }
@@ -210,10 +148,13 @@ mod tests {
     #[test]
     fn a_wrong_knob_says_what_would_be_right() {
         let wrong = |line: &str| behaviour(line).err().unwrap_or_default();
-        assert!(wrong("w us-east worker colour=red").contains("expected one of"));
+        assert!(wrong("w us-east worker colour=red").contains("it has running, stream"));
         assert!(wrong("w us-east worker batch=0").contains("batch is 1 to"));
-        assert!(wrong("w us-east worker processing=soon").contains("processing: invalid type"));
-        assert!(wrong("c us-east config think=1s").contains("unknown field `think`"));
+        assert!(
+            wrong("w us-east worker processing=soon")
+                .contains("processing: \"soon\" is not a duration")
+        );
+        assert!(wrong("c us-east config think=1s").contains("no setting \"think\""));
         assert!(wrong("c us-east config key=.a").contains("invalid key"));
         assert!(wrong("w us-east waiter").contains("there are publisher, worker"));
         assert!(wrong("w us-east worker quick").contains("NAME=VALUE"));

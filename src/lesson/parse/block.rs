@@ -3,7 +3,7 @@
 use crate::kernel::Span;
 use crate::lesson::condition::{Condition, Query, Value};
 use crate::lesson::error::{ParseResult, unknown};
-use crate::lesson::model::{Choice, Goal, PATIENCE, Part, Prediction, Until};
+use crate::lesson::model::{Choice, Goal, Miss, PATIENCE, Part, Prediction, Until};
 use crate::lesson::model::{Panel, Show};
 use crate::lesson::prose;
 use crate::nats::time::parse_duration;
@@ -179,6 +179,10 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
 fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let mut lines = lines.to_vec();
     let within = within(&mut lines)?;
+    let first_miss = lines.iter().position(|(_, text)| miss_reason(text).is_some());
+    let misses = lines.split_off(first_miss.unwrap_or(lines.len()));
+    let misses = misses.chunk_by(|_, (_, next)| miss_reason(next).is_none()).map(miss);
+    let misses = misses.collect::<ParseResult<_>>()?;
     let mut task = String::new();
     let (mut when, mut hint, mut actions) = (Vec::new(), None, Vec::new());
     for (line, text) in lines {
@@ -192,7 +196,10 @@ fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
             task.push_str(if task.is_empty() { "" } else { " " });
             task.push_str(text);
         } else {
-            return Err((line, format!("{text:?} is none of when: hint: do: within:")));
+            return Err((
+                line,
+                format!("{text:?} is none of when: hint: do: within: miss: dead-end:"),
+            ));
         }
     }
     let missing = |what: &str| (number, format!("this goal has no {what}"));
@@ -205,5 +212,37 @@ fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     if actions.is_empty() {
         return Err(missing("do: run …, which does it for the learner"));
     }
-    Ok(Part::Goal(Goal { task: prose::parse_inline(&task, number)?, when, hint, actions, within }))
+    let task = prose::parse_inline(&task, number)?;
+    Ok(Part::Goal(Goal { task, when, hint, actions, within, misses }))
+}
+
+/// Returns the reason on the first line of a miss, and whether it is a dead end.
+fn miss_reason(text: &str) -> Option<(&str, bool)> {
+    let dead_end = value(text, "dead-end").map(|reason| (reason, true));
+    dead_end.or_else(|| Some((value(text, "miss")?, false)))
+}
+
+/// Parses `miss: REASON` or `dead-end: REASON`, and its lines `if:` and `try:`.
+fn miss(lines: &[Line<'_>]) -> ParseResult<Miss> {
+    let (number, first) = lines.first().copied().unwrap_or_default();
+    let (reason, is_dead_end) = miss_reason(first).unwrap_or_default();
+    let (mut when, mut example) = (Vec::new(), Vec::new());
+    for &(line, text) in lines.iter().skip(1) {
+        if let Some(condition) = value(text, "if") {
+            when.push(Condition::parse(condition, line).map_err(|why| (line, why))?);
+        } else if let Some(text) = value(text, "try") {
+            example.push(action::any(line, text)?);
+        } else {
+            return Err((
+                line,
+                format!("{text:?} is none of if: try:; misses come last in a goal"),
+            ));
+        }
+    }
+    if reason.is_empty() || when.is_empty() || example.is_empty() {
+        let needs = "a miss needs its reason, if: CONDITION, and try: run … as an example";
+        return Err((number, needs.to_owned()));
+    }
+    let reason = prose::parse_inline(reason, number)?;
+    Ok(Miss { line: number, reason, is_dead_end, when, example })
 }

@@ -201,7 +201,8 @@ fn latencies(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
 fn apps(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
     for &(number, line) in &entry.below {
         let (name, rest) = pair(number, line)?;
-        topology.clients.push(app::app(number, &format!("{name} {rest}"))?);
+        let spec = topology.with_cluster(app::app(number, &format!("{name} {rest}"))?);
+        topology.clients.push(spec.map_err(|why| (number, why.to_string()))?);
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! Parses a lesson's text into a [`Lesson`]: front matter, steps, prose and fenced blocks.
 
-mod action;
+pub(super) mod action;
 pub(super) mod app;
 mod block;
 mod front_matter;

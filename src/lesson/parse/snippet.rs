@@ -23,15 +23,17 @@ const SNIPPETS: &[&str] = &[
 /// Parses one call.
 pub(super) fn read((number, line): Line<'_>) -> ParseResult<Snippet> {
     let words: Vec<&str> = line.split_whitespace().collect();
-    let path = |path: &str| match path.split_once('/') {
-        Some((cluster, name)) => Ok((cluster.to_owned(), name.to_owned())),
-        None => Err((number, format!("{path:?} is no CLUSTER/STREAM"))),
+    // A cluster that is left out is empty.
+    let path = |path: &str| match path.split('/').collect::<Vec<_>>()[..] {
+        [cluster, name] => Ok((cluster.to_owned(), name.to_owned())),
+        [name] => Ok((String::new(), name.to_owned())),
+        _ => Err((number, format!("{path:?} is no CLUSTER/STREAM"))),
     };
-    let three = |path: &str| match path.split('/').collect::<Vec<_>>().as_slice() {
-        [cluster, stream, name] => {
-            Ok(((*cluster).to_owned(), (*stream).to_owned(), (*name).to_owned()))
+    let three = |at: &str| match at.rsplit_once('/') {
+        Some((stream, name)) => {
+            path(stream).map(|(cluster, stream)| (cluster, stream, name.to_owned()))
         }
-        _ => Err((number, format!("{path:?} is no CLUSTER/STREAM/CONSUMER"))),
+        None => Err((number, format!("{at:?} is no CLUSTER/STREAM/CONSUMER"))),
     };
     let subject = |subject: &str| {
         if is_valid_pattern(subject) {
@@ -61,6 +63,12 @@ pub(super) fn read((number, line): Line<'_>) -> ParseResult<Snippet> {
         }
         ["info", at] => path(at).map(|(cluster, stream)| Snippet::Info { cluster, stream }),
         ["bucket", at] => path(at).map(|(cluster, bucket)| Snippet::Bucket { cluster, bucket }),
+        ["key", at, key, "get", revision] => {
+            let (cluster, bucket) = path(at)?;
+            let wrong = |_| (number, format!("{revision:?} is no revision"));
+            let call = KeyCall::GetRevision(revision.parse().map_err(wrong)?);
+            Ok(Snippet::Key { cluster, bucket, key: (*key).to_owned(), call })
+        }
         ["key", at, key, call] => {
             let (cluster, bucket) = path(at)?;
             let call = one_of(number, "call of a bucket", call, &KeyCall::ALL)?;

@@ -38,7 +38,7 @@ impl ActionQueue {
 impl Playthrough {
     /// Continues the actions in progress: returns the inputs for now (none if it must wait for the engine),
     /// or nothing if there is nothing to do.
-    pub(super) fn poll_actions(&mut self, world: &World) -> Option<Vec<Input>> {
+    pub(in crate::lesson) fn poll_actions(&mut self, world: &World) -> Option<Vec<Input>> {
         let mut inputs = self.session.poll(world);
         let Some(work) = self.work.as_mut() else {
             // A line that the lesson did not wait for may still be running.
@@ -101,12 +101,12 @@ impl Playthrough {
                 }
                 return Ok(submission.inputs);
             }
-            ActionKind::Input(input) => input.clone(),
+            ActionKind::Input(input) => console::with_full_names(input, world)?,
             ActionKind::SetKnobs { app, knobs } => {
                 let client = world.process(app).and_then(|process| world.client(process));
                 let Some(client) = client else { return Err(format!("there is no app {app}")) };
                 let Some(program) = client.program() else {
-                    return Err(format!("{app} has no knobs: it does nothing by itself"));
+                    return Err(format!("{app} has no settings: it does nothing by itself"));
                 };
                 let behaviour = set_knobs(program.behaviour(), knobs)?;
                 Input::SetBehaviour { client: app.clone(), behaviour }
@@ -150,7 +150,7 @@ impl Playthrough {
     }
 
     /// Returns the goal that comes next, if any.
-    fn goal(&self) -> Option<&Goal> {
+    pub(super) fn goal(&self) -> Option<&Goal> {
         match &self.lesson.item(self.place())?.part {
             Part::Goal(goal) => Some(goal),
             _ => None,
@@ -170,6 +170,11 @@ impl Playthrough {
             Parsed::Run(line) => line.client.or_else(|| Some(self.session.client().to_owned())),
             _ => None,
         }
+    }
+
+    /// Starts other actions than the lesson's; [`Self::poll_actions`] returns their inputs.
+    pub(in crate::lesson) fn start_actions(&mut self, actions: &[LessonAction]) {
+        self.work = Some(ActionQueue::new(self.place(), actions.to_vec()));
     }
 
     /// Reaches a goal for the learner. False if no goal is open.

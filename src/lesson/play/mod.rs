@@ -9,6 +9,7 @@
 //! the caller keeps that on a separate branch.
 
 mod actions;
+mod miss;
 mod reader;
 
 use std::collections::BTreeMap;
@@ -22,6 +23,7 @@ use super::condition::{Condition, Context, Value, ViewedItem};
 use super::model::{Lesson, Part, Prediction};
 
 use actions::ActionQueue;
+pub use miss::MissReason;
 pub use reader::{ItemState, PredictionState};
 
 /// The longest time for which the effects of a reached task spread to the other servers, before the lesson
@@ -111,6 +113,8 @@ pub struct Playthrough {
     wakes: Option<Time>,
     /// The things the learner has looked at since the current item appeared.
     looks: Vec<ViewedItem>,
+    /// The moment of the learner's last action in the open task.
+    attempt: Option<Context>,
     /// The time until which the effects of a reached task may spread; none if they have.
     spreads_until: Option<Time>,
 }
@@ -131,6 +135,7 @@ impl Playthrough {
             looked: None,
             wakes: None,
             looks: Vec::new(),
+            attempt: None,
             spreads_until: None,
         };
         play.record(world, LessonEvent::Entered(0));
@@ -168,10 +173,9 @@ impl Playthrough {
 
     /// Records that the learner looked at something. Poll the lesson afterwards, as after any action.
     pub fn record_view(&mut self, looked: ViewedItem) {
-        if !self.looks.contains(&looked) {
-            self.looks.push(looked);
-            self.looked = None;
-        }
+        self.looks.retain(|earlier| *earlier != looked);
+        self.looks.push(looked);
+        self.looked = None;
     }
 
     /// Returns the next thing to do, at the end of the lesson's branch. Call it after every step of the world
@@ -410,6 +414,7 @@ impl Playthrough {
     fn record(&mut self, world: &World, event: LessonEvent) {
         if matches!(event, LessonEvent::Entered(_) | LessonEvent::Passed(_)) {
             self.looks.clear();
+            self.attempt = None;
         }
         self.log.push(LogEntry {
             position: world.position(),

@@ -1,7 +1,8 @@
 //! The reader of a lesson: their place in it, going on and back, and predictions.
 
 use crate::lesson::condition::Value;
-use crate::lesson::model::{Item, Part};
+use crate::lesson::model::{Item, Part, Prediction};
+use crate::lesson::prose::plain;
 
 use super::{LessonEvent, LogEntry, Playthrough, WaitReason, place_after};
 
@@ -187,6 +188,15 @@ impl Playthrough {
         self.chosen.values().copied()
     }
 
+    /// Returns the text of the reader's choice for each question of the lesson; empty where they made none.
+    pub fn chosen_texts(&self) -> Vec<String> {
+        let text = |(at, ask): (_, &Prediction)| {
+            let choice = self.chosen.get(&at).and_then(|choice| ask.choices.get((*choice)?));
+            choice.map(|choice| plain(&choice.label)).unwrap_or_default()
+        };
+        self.lesson.predictions().map(text).collect()
+    }
+
     /// Chooses a prediction, or declines to. False if there is no such question or choice, or it is already
     /// answered.
     pub fn choose(&mut self, item: usize, choice: Option<usize>) -> bool {
@@ -285,6 +295,7 @@ impl Playthrough {
         self.wakes = None;
         self.spreads_until = None;
         self.looks.clear();
+        self.attempt = None;
     }
 
     /// Copies the choices and the progress of the reader from another run of the same lesson.

@@ -121,15 +121,17 @@ pub(in crate::samples) static SUBSCRIBE: Call = Call {
                  async for msg in sub.messages:\n\
                  \tprint(msg.subject, msg.data.decode())",
         go: "sub, err := nc.~queue:Queue~SubscribeSync($subject~queue:, $queue~)?\n\
-             for {\n\
+             for ~count:n := 0; n < $count; n++ ~{\n\
              \tmsg, err := sub.NextMsgWithContext(ctx)?\n\
              \tfmt.Println(msg.Subject, string(msg.Data))\n\
              }",
-        javascript: "const sub = nc.subscribe($subject~queue:, { queue: $queue }~);\n\
+        javascript: "const sub = nc.subscribe($subject~options:, {~~queue:queue: $queue,~\
+                     ~count:max: $count~~options:}~);\n\
                      for await (const msg of sub) {\n\
                      \tconsole.log(msg.subject, msg.string());\n\
                      }",
         rust: "let mut sub = client.~queue:queue_~subscribe($subject~queue:, $queue.into()~).await?;\n\
+               ~count:sub.unsubscribe_after($count).await?;\n~\
                while let Some(msg) = sub.next().await {\n\
                \tprintln!(\"{} {:?}\", msg.subject, msg.payload);\n\
                }",

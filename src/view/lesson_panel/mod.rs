@@ -10,8 +10,8 @@ use crate::samples;
 use crate::world::World;
 
 use super::model::lesson::{
-    AskView, ChoiceView, GoalView, LessonItem, LessonView, NextStep, Panels, StepDot, Verdict,
-    WordsView,
+    AskView, ChoiceView, GoalView, LessonItem, LessonView, MissView, NextStep, Panels, StepDot,
+    Verdict, WordsView,
 };
 use actions::describe;
 
@@ -41,12 +41,16 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
         is_free,
         has_changed_world: false,
         has_tried: false,
+        miss: None,
         panels: needed(&lesson.panels(here), lesson.requested_panels(here)),
         line: lesson.steps.get(here).and_then(|step| step.show.line.clone()),
         trouble: Vec::new(),
     };
     let Some(step) = lesson.steps.get(here) else { return view };
     let cx = PanelContext { play, world };
+    let miss = if is_free { None } else { play.miss(world) };
+    view.miss =
+        miss.map(|miss| MissView { reason: cx.words(&miss.text), is_dead_end: miss.is_dead_end });
     let here = play.last_passed_item();
     for (n, state) in play.items() {
         let Some(item) = step.items.get(n) else { continue };
@@ -189,6 +193,7 @@ impl PanelContext<'_> {
     /// Returns the thing that a link names, if it exists now.
     fn thing(&self, thing: EntityKind, name: &str) -> Option<Entity> {
         let world = self.world;
+        let name = &thing.full_name(name, world).ok()?;
         let mut parts = name.split('/');
         let first = parts.next()?;
         match thing {

@@ -38,6 +38,8 @@ pub struct LessonView {
     pub has_changed_world: bool,
     /// True if the learner has acted since the open task appeared.
     pub has_tried: bool,
+    /// The reason why that has not reached the goal, if one is known.
+    pub miss: Option<MissView>,
     /// The panels that the step needs beside the stage.
     pub panels: Panels,
     /// A text in the console's output to scroll to and mark.
@@ -197,6 +199,15 @@ pub enum Verdict {
     Wrong,
     /// The reader made no prediction.
     Seen,
+}
+
+/// The reason why a task is still open.
+#[derive(Debug, Clone, PartialEq)]
+pub struct MissView {
+    /// The reason.
+    pub reason: Vec<WordsView>,
+    /// True if something is gone that the lesson needs, so that the learner should take the step again.
+    pub is_dead_end: bool,
 }
 
 /// A task.

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::kernel::LoggedInput;
 use crate::lesson::link::{LessonPosition, Link, LinkError, SceneRef};
-use crate::lesson::{Lesson, LessonEvent};
+use crate::lesson::{Lesson, LessonEvent, prose};
 use crate::view::base::entity::Entity;
 use crate::view::model::Busy;
 use crate::view::query::files;
@@ -51,8 +51,10 @@ pub struct SavedLesson {
     furthest: usize,
     /// … and the number of its finished items.
     finished: usize,
-    /// The learner's choices, in order; none where they declined to choose.
-    answers: Vec<Option<usize>>,
+    /// The text of the learner's choice for each question. An index would mean another choice once the author
+    /// has changed their order.
+    #[serde(default)]
+    choices: Vec<String>,
     /// The text of a link with the inputs.
     link: String,
 }
@@ -204,8 +206,8 @@ impl Player {
         let link =
             Link::up_to(SceneRef::default(), inputs, position).in_lesson(Some(place)).encode();
         let (furthest, finished) = play.place();
-        let answers = play.answers().collect();
-        Some(SavedLesson { step: play.step(), furthest, finished, answers, link })
+        let choices = play.chosen_texts();
+        Some(SavedLesson { step: play.step(), furthest, finished, choices, link })
     }
 
     /// Creates a player for a lesson in a saved state; none if that belongs to another lesson. A learner's
@@ -215,7 +217,11 @@ impl Player {
         let place = link.lesson.as_ref().filter(|place| place.file == *lesson.file)?;
         let mut playback = Playback::for_lesson(Arc::clone(lesson)).ok()?;
         let (inputs, position) = (link.inputs(), link.position);
-        let mut player = if replay_lesson(&mut playback, place, &saved.answers, &inputs, position) {
+        let answers = lesson.predictions().zip(&saved.choices).map(|((_, ask), text)| {
+            ask.choices.iter().position(|choice| prose::plain(&choice.label) == *text)
+        });
+        let answers: Vec<Option<usize>> = answers.collect();
+        let mut player = if replay_lesson(&mut playback, place, &answers, &inputs, position) {
             Self::resumed(playback, position)
         } else {
             let last = saved.finished.checked_sub(1);

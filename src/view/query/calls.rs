@@ -43,7 +43,9 @@ fn of_thing(world: &World, thing: &Entity) -> Vec<Code> {
             let message = best.and_then(|best| best.stream.store().get(*seq));
             let subject = message.map(|message| &*message.subject).unwrap_or_default();
             let cluster = cluster_name(world, *cluster);
-            match of_entry(&cluster, stream, subject) {
+            let last = best.and_then(|best| best.stream.store().last_of(subject));
+            let old = last.is_some_and(|last| last.seq != *seq).then_some(*seq);
+            match of_entry(&cluster, stream, subject, old) {
                 Some(snippets) => snippets,
                 None => {
                     stored = message.and_then(|message| samples::stored(message));
@@ -95,11 +97,13 @@ fn of_stream(world: &World, index: usize, name: &str) -> Vec<Snippet> {
     found
 }
 
-/// Returns the calls for a message that is the value of a key, or says what an object is.
-fn of_entry(cluster: &str, stream: &str, subject: &str) -> Option<Vec<Snippet>> {
+/// Returns the calls for a message that is the value of a key, or says what an object is. `old` is its
+/// revision, if the key has a newer one.
+fn of_entry(cluster: &str, stream: &str, subject: &str, old: Option<u64>) -> Option<Vec<Snippet>> {
     let key = subject.strip_prefix("$KV.").and_then(|rest| rest.split_once('.'));
     if let Some((bucket, key)) = key.filter(|_| stream.starts_with("KV_")) {
-        let calls = [KeyCall::Get, KeyCall::Update, KeyCall::History, KeyCall::Delete];
+        let get = old.map_or(KeyCall::Get, KeyCall::GetRevision);
+        let calls = [get, KeyCall::Update, KeyCall::History, KeyCall::Delete];
         return Some(on_key(cluster, bucket, key, &calls));
     }
     let Some(SubjectKind::Meta { bucket, name }) = subject_kind(subject) else { return None };

@@ -312,6 +312,12 @@ async def look(nc, snippet, wanted, before, language):
             real, (meta, _) = await store.get_info(names["name"]), objects(streams["OBJ_" + names["store"]])[names["name"]]
             if (real.size, real.chunks, real.digest) != (meta["size"], meta["chunks"], meta["digest"]):
                 raise AssertionError("it puts %r, the lesson has %r" % (real, meta))
+            # Not through nats-py, which does not know all fields.
+            request = {"last_by_subj": "$O.%s.M.>" % names["store"]}
+            message = (await api(nc, "STREAM.MSG.GET.OBJ_" + names["store"], request))["message"]
+            said = json.loads(base64.b64decode(message["data"]))
+            keys = [key for key in ("description", "headers", "metadata") if meta.get(key)]
+            same(meta, said, [key for key in keys if language != "python" or key not in left_out(snippet)])
         elif names["call"] == "Delete":
             if any(info.name == names["name"] for info in await listed(store)):
                 raise AssertionError("the object is still there")

@@ -2,6 +2,7 @@
 
 mod after;
 mod demonstrations;
+mod fair;
 mod learner;
 mod random;
 mod typed;

@@ -154,11 +154,14 @@ fn goal(player: PlayerHandle, set: GoalView) -> AnyView {
     }
     let shown = RwSignal::new(false);
     let can_hint = hint.is_some();
-    // Shown once everything that was tried has been played.
+    // Shown once everything that was tried has been played: the reason for the miss, if one is known.
     let missed = Memo::new(move |_| {
         let model = player.model.read();
-        !model.playback.playing && model.lesson.as_ref().is_some_and(|view| view.has_tried)
+        let view = model.lesson.as_ref().filter(|_| !model.playback.playing && !is_being_done)?;
+        (view.has_tried || view.miss.is_some()).then(|| view.miss.clone())
     });
+    let is_dead_end = move || missed.get().flatten().is_some_and(|miss| miss.is_dead_end);
+    let again = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::Again));
     let do_it = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::DoIt));
     view! {
         <div class="sheet goal" class:open=!is_being_done role="group" aria-label="Your turn" data-testid="goal">
@@ -166,10 +169,16 @@ fn goal(player: PlayerHandle, set: GoalView) -> AnyView {
             <h3>{words(player, task)}</h3>
             <p class="goal__missed" role="status">
                 {move || {
-                    (missed.get() && !is_being_done).then_some("Not there yet. Keep going, or take this step again.")
+                    missed.get().map(|miss| match miss {
+                        Some(miss) => words(player, miss.reason).into_any(),
+                        None => "The task is still open.".into_any(),
+                    })
                 }}
             </p>
             <div class="goal__help" hidden=is_being_done>
+                <Show when=is_dead_end>
+                    <button type="button" class="btn pri" on:click=again>"Take this step again"</button>
+                </Show>
                 {can_hint
                     .then(|| {
                         view! {

@@ -13,7 +13,7 @@ static KV_APP: &[(&[Job], Entry<KvApp>)] = &[
     (ALL, knob!("bucket", "Bucket", KnobKind::Text, "The bucket's name, without KV_.", bucket)),
     (
         &[Job::Config],
-        knob!("key", "Watches", KnobKind::Text, "The keys it watches, such as db.*.", key),
+        knob!("key", "Keys to watch", KnobKind::Text, "The keys it watches, such as db.*.", key),
     ),
     (
         &[Job::Service],
@@ -42,18 +42,21 @@ static KV_APP: &[(&[Job], Entry<KvApp>)] = &[
         &[Job::Counter],
         knob!(
             "safe",
-            "Checks the revision",
+            "Safe update",
             KnobKind::Switch,
             "On: it uses update, which fails if the key has changed. Off: it uses put.",
             safe
         ),
     ),
-    (&[Job::Counter], knob!("limit", "Stop after", LIMITS, "How many times it writes.", limit)),
+    (
+        &[Job::Counter],
+        knob!("limit", "Limit", LIMITS, "How many times it writes before it stops.", limit),
+    ),
     (
         &[Job::Elector],
         knob!(
             "ttl",
-            "Leads for",
+            "TTL",
             PERHAPS,
             "How long it leads without renewing its key. Use the bucket's TTL.",
             ttl

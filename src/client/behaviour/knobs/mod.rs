@@ -45,14 +45,23 @@ use worker::WORKER;
 /// A setting of a behaviour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Knob {
-    /// Its name in text.
+    /// Its name in lessons, at the console and in errors.
     pub name: &'static str,
-    /// Its label on the page.
+    /// Its label on the page, which has the name in it.
     pub label: &'static str,
     /// A help text of one sentence.
     pub help: &'static str,
     /// The kind of its values.
     pub kind: KnobKind,
+}
+
+impl Knob {
+    /// Returns whether this is its name, or the one that older links have for it.
+    pub fn is_called(&self, name: &str) -> bool {
+        const FORMER: [(&str, &str); 3] =
+            [("every", "rate"), ("message-ids", "ids"), ("max-in-flight", "hold")];
+        self.name == name || FORMER.contains(&(self.name, name))
+    }
 }
 
 /// The kind of a setting's values.
@@ -115,19 +124,19 @@ fn find<'a, T>(
     name: &str,
 ) -> Result<&'a Entry<T>, String> {
     let names = table.clone().map(|entry| entry.knob.name);
-    table.find(|entry| entry.knob.name == name).ok_or_else(|| {
+    table.find(|entry| entry.knob.is_called(name)).ok_or_else(|| {
         let names: Vec<&str> = names.collect();
         format!("a {kind} has no setting {name:?}; it has {}", names.join(", "))
     })
 }
 
 /// Describes changed settings, given by their names or labels, to follow the name of their app: "is switched
-/// off", "has a new setting: work takes 15s".
+/// off", "has a new setting: processing time 15s".
 pub fn describe_changes<T: AsRef<str>>(changes: &[(T, String)]) -> String {
     let words = |(name, value): &(T, String)| {
         let name = name.as_ref();
         let apps = Behaviour::KINDS.iter().filter_map(|kind| Behaviour::of_kind(kind).ok());
-        let knob = apps.flat_map(|app| app.knobs()).find(|knob| knob.name == name);
+        let knob = apps.flat_map(|app| app.knobs()).find(|knob| knob.is_called(name));
         let label = knob.map_or(name, |knob| knob.label).trim_start_matches("… ");
         // "NAK delay" keeps its capitals.
         let is_word = label.chars().nth(1).is_some_and(char::is_lowercase);
@@ -256,12 +265,25 @@ mod tests {
     }
 
     #[test]
+    fn a_label_and_an_error_have_the_name_of_their_setting() {
+        for kind in Behaviour::KINDS {
+            let mut app = Behaviour::of_kind(kind).expect("a kind");
+            for Knob { name, label, kind, .. } in app.knobs() {
+                assert!(label.to_lowercase().contains(&name.replace('-', " ")), "{name}: {label}");
+                if !kind.steps().is_empty() {
+                    assert!(app.set(name, "?").expect_err(name).starts_with(name));
+                }
+            }
+        }
+    }
+
+    #[test]
     fn knobs_do_what_they_say() {
         let mut worker = Behaviour::of_kind("worker").expect("a kind");
         for (name, value) in [
             ("processing", "1.5s"),
             ("crash", "1/3"),
-            ("hold", "4"),
+            ("max-in-flight", "4"),
             ("restart", "none"),
             ("ack-wait", "5s"),
             ("backoff", "1s,5s"),

@@ -14,7 +14,7 @@ pub(super) static PUBLISHER: &[Entry<Publisher>] = &[
         "The subject it publishes to. You can use {{Count}}, {{Cycle a b}}, {{Random 1 9}} and {{Name}}.",
         subject
     ),
-    knob!("rate", "One every", TIMES, "The time between two messages.", every),
+    knob!("every", "One every", TIMES, "The time between two messages.", every),
     knob!(
         "ack",
         "Waits for the ack",
@@ -30,7 +30,7 @@ pub(super) static PUBLISHER: &[Entry<Publisher>] = &[
         retries
     ),
     knob!(
-        "ids",
+        "message-ids",
         "Message IDs",
         KnobKind::Switch,
         "Gives each message an ID (Nats-Msg-Id), so that the stream ignores duplicates.",
@@ -38,7 +38,7 @@ pub(super) static PUBLISHER: &[Entry<Publisher>] = &[
     ),
     knob!(
         "text",
-        "Payload",
+        "Text",
         KnobKind::Text,
         "The text of each message. You can use the same placeholders as in the subject.",
         text
@@ -50,5 +50,5 @@ pub(super) static PUBLISHER: &[Entry<Publisher>] = &[
         "Fills up shorter payloads to this many bytes.",
         size
     ),
-    knob!("limit", "Stop after", LIMITS, "How many messages it publishes.", limit),
+    knob!("limit", "Limit", LIMITS, "How many messages it publishes before it stops.", limit),
 ];

@@ -74,7 +74,7 @@ pub(super) static SUBSCRIBER: &[Entry<Subscriber>] = &[
     ),
     knob!(
         "deliver",
-        "Starts at",
+        "Deliver from",
         KnobKind::Choice(&["all", "last", "new", "last-per-subject"]),
         "The first message it gets: all, last, new, last-per-subject, or a sequence.",
         |knobs| match &knobs.source {

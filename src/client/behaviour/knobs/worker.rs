@@ -17,7 +17,7 @@ pub(super) static WORKER: &[Entry<Worker>] = &[
         "The consumer it shares with the other workers.",
         consumer
     ),
-    knob!("processing", "Work takes", TIMES, "The time it needs for a message.", processing),
+    knob!("processing", "Processing time", TIMES, "The time it needs for a message.", processing),
     knob!(
         "crash",
         "Crash before ack",
@@ -55,14 +55,14 @@ pub(super) static WORKER: &[Entry<Worker>] = &[
     ),
     knob!(
         "mode",
-        "Delivery",
+        "Mode",
         KnobKind::Choice(&["pull", "queue"]),
         "pull: it asks for messages. queue: they are pushed to its queue group.",
         mode
     ),
     knob!("batch", "Pull batch", COUNTS, "How many messages it asks for at a time.", batch),
     knob!(
-        "hold",
+        "max-in-flight",
         "Max in flight",
         COUNTS,
         "How many messages it may have at once, including the one it is working on.",

@@ -42,9 +42,11 @@ pub(super) fn meta(line: &Invocation) -> ObjectMeta {
         let (name, value) = text.split_once(':').unwrap_or((text, ""));
         (name.trim().to_owned(), value.trim().to_owned())
     };
+    let pairs = line.all("metadata").iter().filter_map(|pair| pair.split_once('='));
     ObjectMeta {
         description: line.text("description").map(str::to_owned),
         headers: line.all("header").iter().map(header).collect(),
+        metadata: pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect(),
         max_chunk_size: line.bytes("chunk-size").and_then(|size| u32::try_from(size).ok()),
         ..ObjectMeta::default()
     }

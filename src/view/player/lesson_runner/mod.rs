@@ -276,6 +276,7 @@ impl LessonRunner {
         };
         if let Some(active) = self.on_branch(timeline) {
             active.play.record_view(viewed);
+            active.version += 1;
         }
     }
 
@@ -294,6 +295,7 @@ impl LessonRunner {
         if accepted {
             active.learner_acted = true;
             active.tried = Some(active.play.log().len());
+            active.play.record_attempt(timeline.world());
         }
         accepted
     }

@@ -59,6 +59,9 @@ impl Playback {
             Ok(condition) => condition,
             Err(why) => return self.timeline.console_mut().0.fail(&why),
         };
+        if let Err(why) = condition.check_names(self.timeline.world()) {
+            return self.timeline.console_mut().0.fail(&why.to_string());
+        }
         self.leave_waiting_lesson();
         let context = Context::now(self.timeline.world());
         if let Some(at) = condition.changes_at(&context) {

@@ -219,7 +219,7 @@ fn three_clicks_lead_to_a_duplicate_after_a_timeout() {
         step(&mut player);
         player.dispatch(PlayerCommand::AddApp("publisher"));
         player.enter("app set publisher-1 retries 1");
-        player.enter(&format!("app set publisher-1 ids {ids}"));
+        player.enter(&format!("app set publisher-1 message-ids {ids}"));
         run(&mut player);
         act(&mut player, LOSE_ACK.at("publisher-1"));
         run(&mut player);

@@ -31,6 +31,11 @@ type (
 		SubjectTransform       *SubjectTransformConfig
 		AllowMsgTTL            bool
 		SubjectDeleteMarkerTTL time.Duration
+		MaxConsumers           int
+		FirstSeq               uint64
+		DenyDelete             bool
+		DenyPurge              bool
+		AllowRollup            bool
 	}
 
 	StreamSource struct {
@@ -64,6 +69,12 @@ type (
 		MaxAckPending  int
 		MaxWaiting     int
 		HeadersOnly    bool
+
+		InactiveThreshold time.Duration
+		Replicas          int
+		MemoryStorage     bool
+		MaxRequestBatch   int
+		MaxRequestExpires time.Duration
 	}
 
 	KeyValueConfig struct {

@@ -2,7 +2,10 @@ package jetstream
 
 import (
 	"context"
+	"io"
 	"time"
+
+	"github.com/nats-io/nats.go"
 )
 
 type (
@@ -45,6 +48,7 @@ type (
 	}
 
 	ObjectStore interface {
+		Put(ctx context.Context, obj ObjectMeta, reader io.Reader) (*ObjectInfo, error)
 		PutFile(ctx context.Context, file string) (*ObjectInfo, error)
 		GetBytes(ctx context.Context, name string, opts ...GetObjectOpt) ([]byte, error)
 		GetInfo(ctx context.Context, name string, opts ...GetObjectInfoOpt) (*ObjectInfo, error)
@@ -68,7 +72,15 @@ type (
 	}
 
 	ObjectMeta struct {
-		Name string
+		Name        string
+		Description string
+		Headers     nats.Header
+		Metadata    map[string]string
+		Opts        *ObjectMetaOptions
+	}
+
+	ObjectMetaOptions struct {
+		ChunkSize uint32
 	}
 )
 
