@@ -21,7 +21,6 @@ const RIGHT: &[(u32, usize, &str)] = &[
     // The photo is the only message.
     (4, 1, "stream purge TASKS -f"),
     (4, 1, "stream rmm TASKS 1 -f"),
-    (6, 1, "kv put config motd other"),
     (6, 2, "fault heal all"),
     (8, 1, "kv put config db.host other"),
     (8, 2, "kv purge config db.password -f"),
@@ -34,6 +33,8 @@ const RIGHT: &[(u32, usize, &str)] = &[
     (15, 1, "cli-eu-west> nats pub orders.other other"),
     // These commands ask for the mirror's state first, which counts as a look at it.
     (16, 1, "cli-eu-west> nats consumer add ORDERS other --pull --defaults"),
+    (16, 1, "cli-eu-west> nats stream purge ORDERS -f"),
+    (16, 1, "cli-eu-west> nats stream purge ORDERS --keep 1 -f"),
     (16, 1, "cli-eu-west> nats stream rmm ORDERS 1 -f"),
     (16, 1, "cli-eu-west> nats stream rmm ORDERS 3 -f"),
     (20, 1, "config db.host -f"),
