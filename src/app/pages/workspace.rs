@@ -39,7 +39,7 @@ pub(super) fn Workspace(
     });
     provide_context(super::lesson::LessonPanels { details: RwSignal::new(false) });
     view! {
-        <main class="work" class:guided=is_guided class:loading=is_loading class:reading=panels.text>
+        <main class="workspace" class:guided=is_guided class:loading=is_loading class:reading=panels.text>
             <LiveRegion/>
             {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
             <PlayArea stage error=loader.error/>
