@@ -67,7 +67,8 @@ impl Bench {
     fn new(connections: usize) -> Self {
         let mut topology = Topology::single("bench", &["n1"]);
         topology.clusters[0].access = LinkSpec::latency(Span::ZERO);
-        let world = World::with_memory(topology, Some(256)).expect("a valid topology");
+        let world =
+            World::with_memory(topology, Some(256)).expect("a valid topology").without_results();
         let mut bench = Self { world, conns: Vec::new() };
         for n in 0..connections {
             let name = format!("c{n}");

@@ -21,7 +21,7 @@ pub(crate) fn regions() -> World {
         clients: vec![client("us-app", "us"), client("eu-app", "eu")],
         ..Topology::single("bench", &["n1"])
     };
-    let mut world = World::new(topology).expect("a valid topology");
+    let mut world = World::new(topology).expect("a valid topology").without_results();
     world.run_until(world.now() + Span::secs(2));
     api(&mut world, "us-app", "ORDERS", r#"{"name":"ORDERS","subjects":["orders.>"]}"#);
     let message = Draft {

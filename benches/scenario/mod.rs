@@ -18,7 +18,7 @@ const EVENTS: u64 = 100_000;
 pub(crate) fn world(servers: &[&str], replicas: usize) -> World {
     let mut topology = Topology::single("bench", servers);
     topology.clients = vec![ClientSpec::new("app", "bench", Role::Publisher)];
-    let mut world = World::new(topology).expect("a valid topology");
+    let mut world = World::new(topology).expect("a valid topology").without_results();
     let body = format!(
         r#"{{"name":"ORDERS","subjects":["orders.>"],"num_replicas":{replicas},"storage":"file"}}"#
     );

@@ -17,7 +17,7 @@ pub(crate) fn nine() -> History {
     let mut topology = scenes::whole_picture();
     let all = topology.clients.iter_mut().filter_map(|client| client.behaviour.as_mut());
     all.for_each(hurry);
-    let mut world = World::new(topology).expect("a valid topology");
+    let mut world = World::new(topology).expect("a valid topology").without_results();
     world.run_until(world.now() + Span::secs(2));
     for view in world.streams() {
         let stored = view.best().map_or(0, |replica| replica.stream.store().last_seq());

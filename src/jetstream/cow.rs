@@ -162,6 +162,13 @@ impl<K: Ord + Clone, V: Clone> CowMap<K, V> {
         Some(value)
     }
 
+    /// Removes the entries for which `keep` is false.
+    pub(crate) fn retain(&mut self, keep: impl Fn(&K, &V) -> bool) {
+        for (key, _) in self.clone().iter().filter(|(key, value)| !keep(key, value)) {
+            self.remove(key);
+        }
+    }
+
     /// Returns the number of keys below this one.
     pub(crate) fn rank<Q: Ord + ?Sized>(&self, key: &Q) -> usize
     where

@@ -259,7 +259,10 @@ impl Server {
         self.execute(cx, effects);
         let stream = Arc::clone(name);
         cx.note(match reason {
-            RemovalReason::Deleted => Note::StreamDeleted { stream },
+            RemovalReason::Deleted => {
+                let messages = hosted.stream.store().iter_from(0).map(|message| message.id());
+                Note::StreamDeleted { stream, messages: messages.collect() }
+            }
             RemovalReason::Moved => Note::CopyRemoved { stream },
         });
     }

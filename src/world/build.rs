@@ -43,6 +43,7 @@ impl World {
             clusters: Arc::default(),
             short_names: Arc::default(),
             removed: Arc::default(),
+            record: Some(Box::default()),
         };
         world.sim.idle_until(topology.start);
         for (index, cluster) in topology.clusters.iter().enumerate() {
@@ -78,6 +79,7 @@ impl World {
         for client in topology.clients.iter().filter(publishes) {
             world.start_behaviour(client);
         }
+        world.with_record(super::results::Record::begin);
         Ok(world)
     }
 

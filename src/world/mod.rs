@@ -12,6 +12,7 @@ mod input;
 mod leaf_layout;
 mod limits;
 mod node;
+pub mod results;
 pub mod scenes;
 mod short_names;
 mod sourcing_view;
@@ -60,6 +61,8 @@ pub struct World {
     short_names: Arc<Vec<Arc<str>>>,
     /// The clients that were removed, with their specifications.
     removed: Arc<Vec<(ProcId, ClientSpec)>>,
+    /// What its results are computed from; `None` if they are not wanted.
+    record: Option<Box<results::Record>>,
 }
 
 impl World {
@@ -180,7 +183,14 @@ impl World {
     }
     /// Executes one step. Returns false if there is nothing to do.
     pub fn step(&mut self) -> bool {
-        self.sim.step()
+        if self.record.is_none() {
+            return self.sim.step();
+        }
+        let Some(at) = self.sim.next_at() else { return false };
+        self.with_record(|record, world| record.pass_time(world, at));
+        let stepped = self.sim.step();
+        self.with_record(results::Record::read);
+        stepped
     }
     /// Executes all steps up to and including `at`, and sets the time to it.
     pub fn run_until(&mut self, at: Time) {
@@ -203,7 +213,17 @@ impl World {
     /// # Errors
     /// The reason why the input is invalid; then nothing has happened.
     pub fn try_apply_input(&mut self, input: &Input) -> Result<EventId, InputError> {
-        input::apply(self, input)
+        self.with_record(|record, world| record.pass_time(world, world.now()));
+        let event = input::apply(self, input)?;
+        self.with_record(|record, world| record.read_input(world, input));
+        Ok(event)
+    }
+
+    fn with_record(&mut self, update: impl FnOnce(&mut results::Record, &Self)) {
+        if let Some(mut record) = self.record.take() {
+            update(&mut record, self);
+            self.record = Some(record);
+        }
     }
 }
 
@@ -220,7 +240,7 @@ impl Machine for World {
         self.sim.next_at()
     }
     fn step(&mut self) -> bool {
-        self.sim.step()
+        Self::step(self)
     }
     fn idle_until(&mut self, at: Time) {
         self.sim.idle_until(at);

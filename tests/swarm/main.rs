@@ -36,8 +36,9 @@ use plan::Plan;
 use seeds::{run_all, seeds};
 use storm::Storm;
 use windtunnel::kernel::Span;
+use windtunnel::world::Input;
 use windtunnel::world::check::Violation;
-use windtunnel::world::faults::{CRASH, PAUSE};
+use windtunnel::world::faults::{CRASH, PAUSE, POWER_CUT};
 
 /// The number of seeds that the test command runs.
 const SEEDS: u64 = 50;
@@ -71,7 +72,7 @@ fn every_world_of_the_swarm_survives_its_faults() {
     let seeds = seeds(0..SEEDS, FOUND);
     let sums = run_all(&seeds, begin, |storm| {
         storm.run()?;
-        let counts = (storm.acknowledged.all().len(), storm.tasks.count());
+        let counts = (storm.acknowledged(), storm.tasks.count());
         Ok((counts, std::mem::take(&mut storm.faults.times)))
     });
     let count = seeds.len();
@@ -126,10 +127,12 @@ fn a_world_that_was_not_spoilt_is_well() {
 #[test]
 fn an_acknowledged_message_that_is_gone_is_found() {
     let found = violation_after(|storm| {
-        ask(storm, "PURGE.ORDERS-c1", "");
-        ask(storm, "DELETE.ORDERS-c1", "");
-        let config = r#"{"name":"ORDERS-c1","subjects":["c1.o.>"],"num_replicas":3}"#;
-        ask(storm, "CREATE.ORDERS-c1", config);
+        storm.publish_on("c1-a".to_owned(), "c1.o.a".to_owned(), 1);
+        storm.pass(Span::secs(1)).unwrap();
+        for server in ["c1/n1", "c1/n2", "c1/n3"] {
+            storm.apply_input(POWER_CUT.at(server));
+        }
+        storm.apply_input(Input::HealAll);
     });
     assert!(matches!(found, Some(Violation::Lost { .. })), "{found:?}");
 }

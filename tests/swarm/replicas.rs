@@ -73,7 +73,7 @@ fn run(all: Range<u64>, plan: impl Fn(u64) -> Plan + Sync) {
     let begin = |seed| Storm::new(plan(seed));
     let acknowledged = run_all(&seeds, begin, |storm| {
         storm.run()?;
-        Ok(storm.acknowledged.all().len())
+        Ok(storm.acknowledged())
     });
     // Clients that get nothing through would prove nothing. A single seed is run to see what happens in it.
     let (sum, count) = (acknowledged.iter().sum::<usize>(), seeds.len());

@@ -8,8 +8,8 @@ use windtunnel::client::{Call, Draft};
 use windtunnel::kernel::{LinkSpec, Rng, Span};
 use windtunnel::world::Input;
 use windtunnel::world::check::{
-    Acknowledged, DeniedSubjects, Tasks, Violation, all_is_mirrored, has_converged, has_recovered,
-    mirrored_before_removal, mirrors_agree, mirrors_are_complete, sources_agree,
+    DeniedSubjects, Tasks, Violation, all_is_mirrored, has_converged, has_recovered,
+    mirrored_before_removal, mirrors_agree, mirrors_are_complete, nothing_is_lost, sources_agree,
     sources_are_complete, sourcings_have_caught_up,
 };
 use windtunnel::world::faults::{CRASH, LOSE_DISK, POWER_CUT};
@@ -32,7 +32,6 @@ pub(crate) struct Storm {
     /// The properties of changed links before the change.
     links: BTreeMap<(String, String), LinkSpec>,
     home: DeniedSubjects,
-    pub(crate) acknowledged: Acknowledged,
     pub(crate) tasks: Tasks,
     published: u32,
     /// The number of faults of each kind.
@@ -54,7 +53,6 @@ impl Storm {
             plan,
             links: BTreeMap::new(),
             home: DeniedSubjects::default(),
-            acknowledged: Acknowledged::default(),
             tasks: Tasks::default(),
             published: 0,
             faults: FaultCounts::default(),
@@ -78,12 +76,17 @@ impl Storm {
         (self.plan.once_healed)(self);
         self.rest()?;
         self.lose_disks()?;
-        let before = self.acknowledged.all().len();
+        let before = self.acknowledged();
         self.load();
         self.rest()?;
-        let more = self.acknowledged.all().len() - before;
+        let more = self.acknowledged() - before;
         assert_eq!(more, self.plan.publishes.len(), "not all publishes were acknowledged at rest");
         Ok(())
+    }
+
+    /// Returns the number of acknowledged messages.
+    pub(crate) fn acknowledged(&self) -> usize {
+        self.cluster.world.acked_messages().len()
     }
 
     pub(crate) fn apply_input(&mut self, input: Input) {
@@ -179,14 +182,13 @@ impl Storm {
     pub(crate) fn pass(&mut self, span: Span) -> Result<(), Violation> {
         self.cluster.try_pass(span)?;
         self.faults.watch(&self.cluster.world);
-        self.acknowledged.watch(&self.cluster.world);
         self.tasks.watch(&self.cluster.world);
         self.home.watch(&self.cluster.world);
         mirrors_agree(&self.cluster.world)?;
         sources_agree(&self.cluster.world)?;
         self.home.none_crossed_a_link(&self.cluster.world)?;
-        mirrored_before_removal(&self.cluster.world, &self.acknowledged)?;
-        self.tasks.none_is_lost(&self.cluster.world, &self.acknowledged)
+        mirrored_before_removal(&self.cluster.world)?;
+        self.tasks.none_is_lost(&self.cluster.world)
     }
 
     /// Heals all faults, and checks that everything is available again soon.
@@ -243,12 +245,12 @@ impl Storm {
 
     fn is_at_rest(&self) -> Result<(), Violation> {
         has_converged(&self.cluster.world)?;
-        self.acknowledged.nothing_is_lost(&self.cluster.world)?;
+        nothing_is_lost(&self.cluster.world)?;
         mirrors_are_complete(&self.cluster.world)?;
         sources_are_complete(&self.cluster.world)?;
         sourcings_have_caught_up(&self.cluster.world)?;
-        all_is_mirrored(&self.cluster.world, &self.acknowledged)?;
-        self.tasks.all_are_done(&self.cluster.world, &self.acknowledged)
+        all_is_mirrored(&self.cluster.world)?;
+        self.tasks.all_are_done(&self.cluster.world)
     }
 
     /// Describes a stream or consumer that still moves.

@@ -152,7 +152,7 @@ impl Engine {
     /// Why the topology cannot be.
     pub(crate) fn new(mut topology: Topology) -> Result<Self, TopologyError> {
         topology.start = Time(today().0.saturating_sub(HEAD_START.0));
-        let world = World::with_memory(topology, Some(KEEP_EVENTS))?;
+        let world = World::with_memory(topology, Some(KEEP_EVENTS))?.without_results();
         let mut engine = Self {
             clock: Clock::starting_at(world.now()),
             world,

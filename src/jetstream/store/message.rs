@@ -23,6 +23,10 @@ pub struct StoredMessage {
     pub ttl: Ttl,
 }
 
+/// The sequence and the time of a stored message. The sequence alone does not identify it: a stream that has
+/// lost messages uses their sequences again.
+pub type StoredId = (u64, Time);
+
 /// The time to live of a message, from its `Nats-TTL` header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Ttl {
@@ -36,6 +40,11 @@ pub enum Ttl {
 }
 
 impl StoredMessage {
+    /// Returns what identifies it on every replica of its stream.
+    pub const fn id(&self) -> StoredId {
+        (self.seq, self.at)
+    }
+
     /// Returns the bytes it counts, which differ between file and memory storage.
     pub fn size(&self, storage: Storage) -> u64 {
         let headers = self.headers.as_ref().map(Headers::len);

@@ -18,7 +18,7 @@ use crate::kernel::Time;
 use crate::nats::Subject;
 use crate::nats::api::{LostData, ServerTime, Storage, StreamState};
 
-pub use message::{StoredMessage, Ttl, message_size};
+pub use message::{StoredId, StoredMessage, Ttl, message_size};
 
 /// The messages of a stream.
 #[derive(Debug, Clone, PartialEq)]

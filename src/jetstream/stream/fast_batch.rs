@@ -83,6 +83,12 @@ pub fn is_fast(reply: &str) -> bool {
     reply.ends_with(MARK)
 }
 
+/// Returns the ID of the fast batch that a reply subject belongs to, and whether its message is to be stored.
+pub fn fast_batch_of(reply: &str) -> Option<(&str, bool)> {
+    let ReplySubject { id, operation, .. } = ReplySubject::parse(reply)?;
+    Some((id, !matches!(operation, Operation::End | Operation::Ping)))
+}
+
 impl<'a> ReplySubject<'a> {
     fn parse(reply: &'a str) -> Option<Self> {
         let mut tokens = reply.strip_suffix(MARK)?.rsplit('.');

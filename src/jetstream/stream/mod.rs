@@ -45,7 +45,7 @@ use schedule::Schedules;
 pub use atomic_batch::Abandoned;
 pub use direct::DirectReply;
 pub use expire::Expired;
-pub use fast_batch::{FastReplies, is_fast};
+pub use fast_batch::{FastReplies, fast_batch_of, is_fast};
 pub use leader::Leader;
 pub use publish::{Arrival, PublishDecision};
 pub use store::ROLLUP;
@@ -91,6 +91,19 @@ pub enum StreamCommand {
         /// The sequences.
         seqs: Vec<u64>,
     },
+}
+
+impl StreamCommand {
+    /// Returns the messages that it stores, in order.
+    pub fn publications(&self) -> &[Publication] {
+        match self {
+            Self::Publish(publication) | Self::Copy { publication, .. } => {
+                std::slice::from_ref(publication)
+            }
+            Self::Batch(batch) => &batch.messages,
+            _ => &[],
+        }
+    }
 }
 
 /// A message that passed the leader's checks.

@@ -8,8 +8,8 @@ use bytes::Bytes;
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::store::{StoredMessage, Ttl};
 use crate::jetstream::stream::{
-    Abandoned, Applied, Arrival, FastReplies, Leader, PublishDecision, ROLLUP, Removed, Stored,
-    StreamCommand, is_fast,
+    Abandoned, Applied, Arrival, FastReplies, Leader, Publication, PublishDecision, ROLLUP,
+    Removed, Stored, StreamCommand, is_fast,
 };
 use crate::kernel::{Rng, Time};
 use crate::nats::api::response::{StreamPurgeResponse, SuccessResponse};
@@ -147,7 +147,9 @@ impl HostedStream {
         let reply = reply.filter(|_| leading);
         match applied {
             Applied::Stored(stored) => {
-                self.stored(&stored, effects);
+                if let [publication] = command.publications() {
+                    self.stored(&stored, publication, effects);
+                }
                 if let Some(reply) = reply {
                     let ack = self.ack(&stored, domain);
                     self.confirm(reply, &ack, effects);
@@ -155,7 +157,9 @@ impl HostedStream {
                 self.notify_stored(&[stored], effects);
             }
             Applied::Skipped { seq, replaced } => {
-                self.skipped(seq, replaced, effects);
+                if let [publication] = command.publications() {
+                    self.skipped(seq, publication, replaced, effects);
+                }
                 if let StreamCommand::Publish(publication) = command {
                     let message = &publication.message;
                     self.rolled_up(&message.subject, message.header(ROLLUP), effects);
@@ -208,11 +212,11 @@ impl HostedStream {
 
     /// Records in the trace that a message was stored and which ones it replaced, and republishes it if the
     /// stream is configured so.
-    fn stored(&self, stored: &Stored, effects: &mut Effects) {
+    fn stored(&self, stored: &Stored, publication: &Publication, effects: &mut Effects) {
         let Stored { message, removed, replaced, republished } = stored;
         let (stream, seq) = (Arc::clone(&self.name), message.seq);
-        let subject = Arc::clone(&message.subject);
-        effects.push(Effect::Note(Note::Stored { stream, seq, subject }));
+        let (subject, publication) = (Arc::clone(&message.subject), publication.clone());
+        effects.push(Effect::Note(Note::Stored { stream, seq, subject, publication }));
         self.removed(removed.clone(), Removal::Limit, effects);
         self.removed(replaced.clone(), Removal::Rollup, effects);
         if message.header(ROLLUP).is_none() && !replaced.is_empty() {
@@ -224,8 +228,15 @@ impl HostedStream {
         }
     }
 
-    fn skipped(&self, seq: u64, replaced: Removed, effects: &mut Effects) {
-        effects.push(Effect::Note(Note::Unwanted { stream: Arc::clone(&self.name), seq }));
+    fn skipped(
+        &self,
+        seq: u64,
+        publication: &Publication,
+        replaced: Removed,
+        effects: &mut Effects,
+    ) {
+        let (stream, publication) = (Arc::clone(&self.name), publication.clone());
+        effects.push(Effect::Note(Note::Unwanted { stream, seq, publication }));
         self.removed(replaced, Removal::Rollup, effects);
     }
 
@@ -273,15 +284,15 @@ impl HostedStream {
         let StreamCommand::Batch(batch) = command else { return };
         let mut last = PubAck::default();
         let mut stored = Vec::with_capacity(all.len());
-        for applied in all {
+        for (applied, publication) in all.into_iter().zip(&batch.messages) {
             match applied {
                 Applied::Stored(one) => {
-                    self.stored(&one, effects);
+                    self.stored(&one, publication, effects);
                     last = self.ack(&one, domain);
                     stored.push(one);
                 }
                 Applied::Skipped { seq, replaced } => {
-                    self.skipped(seq, replaced, effects);
+                    self.skipped(seq, publication, replaced, effects);
                     last = PubAck::stored(&self.name, domain, seq);
                 }
                 _ => {}
@@ -304,7 +315,8 @@ impl HostedStream {
         let first_seq = messages.iter().map(|message| message.seq).min();
         let Some(first_seq) = first_seq else { return };
         let (stream, count) = (Arc::clone(&self.name), messages.len() as u64);
-        let note = Note::Removed { stream, first_seq, count, reason };
+        let ids = messages.iter().map(|message| message.id()).collect();
+        let note = Note::Removed { stream, first_seq, count, reason, messages: ids };
         // Consumers notice a purge by themselves, and a rollup is one for them.
         effects.push(match reason {
             Removal::Purged | Removal::Rollup => Effect::Record(note),

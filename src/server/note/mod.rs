@@ -12,6 +12,8 @@ use crate::kernel::{Digest, Fold, ProcId};
 use crate::nats::Subject;
 
 use crate::jetstream::sourcing::Kind;
+use crate::jetstream::store::StoredId;
+use crate::jetstream::stream::Publication;
 
 pub use consumer::{ConsumerNote, Delivery, Redelivery};
 pub use sourcing::SourcingNote;
@@ -118,6 +120,8 @@ pub enum Note {
     StreamDeleted {
         /// The stream.
         stream: Arc<str>,
+        /// The messages that it had here.
+        messages: Arc<[StoredId]>,
     },
     /// The replica of a stream was removed from this server; the stream continues on others.
     CopyRemoved {
@@ -132,6 +136,8 @@ pub enum Note {
         seq: u64,
         /// Its subject.
         subject: Subject,
+        /// The message as the leader accepted it, with its reply subject.
+        publication: Publication,
     },
     /// A message was accepted but not stored, because the stream has no consumer for it.
     Unwanted {
@@ -139,6 +145,8 @@ pub enum Note {
         stream: Arc<str>,
         /// The sequence that it used.
         seq: u64,
+        /// The message as the leader accepted it, with its reply subject.
+        publication: Publication,
     },
     /// A message waits for the last one of its batch.
     Staged {
@@ -184,6 +192,8 @@ pub enum Note {
         count: u64,
         /// The reason.
         reason: Removal,
+        /// The removed messages.
+        messages: Arc<[StoredId]>,
     },
     /// A message had no subscribers, and its sender waits for a reply.
     NoResponders {
@@ -305,7 +315,7 @@ impl Note {
             Self::StreamCreated { stream }
             | Self::StreamRestored { stream, .. }
             | Self::StreamUpdated { stream }
-            | Self::StreamDeleted { stream }
+            | Self::StreamDeleted { stream, .. }
             | Self::CopyRemoved { stream }
             | Self::Stored { stream, .. }
             | Self::Unwanted { stream, .. }
@@ -343,12 +353,12 @@ impl Fold for Note {
             }
             Self::StreamCreated { stream }
             | Self::StreamUpdated { stream }
-            | Self::StreamDeleted { stream }
+            | Self::StreamDeleted { stream, .. }
             | Self::CopyRemoved { stream }
             | Self::BatchAbandoned { stream, .. } => (stream, 0, 0),
             Self::StreamRestored { stream, messages } => (stream, *messages, 0),
             Self::Stored { stream, seq, .. }
-            | Self::Unwanted { stream, seq }
+            | Self::Unwanted { stream, seq, .. }
             | Self::Duplicate { stream, seq } => (stream, *seq, 0),
             Self::Staged { stream, number, .. } => (stream, *number, 0),
             Self::Rejected { stream, err_code, .. } => (stream, u64::from(*err_code), 0),

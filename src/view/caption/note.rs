@@ -110,14 +110,14 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             me,
             stream,
         ),
-        Note::StreamDeleted { stream } => {
+        Note::StreamDeleted { stream, .. } => {
             out.process(names, me).text(" deletes its copy of ").code(stream)
         }
         Note::CopyRemoved { stream } => {
             let out = out.process(names, me).text(" removes its copy of ");
             stream_name(out, names, me, stream).text(", which is on other servers now")
         }
-        Note::Stored { stream, seq, subject } => {
+        Note::Stored { stream, seq, subject, .. } => {
             let out = out.class(Class::Publish).process(names, me).text(" stores ").code(subject);
             let out = stream_name(out.text(&format!(" as sequence {seq} of ")), names, me, stream);
             bucket::stored(out, names, me, stream, *seq, subject)
@@ -160,7 +160,7 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
                 _ => ": a message is missing. None are stored",
             })
         }
-        Note::Unwanted { stream, seq } => {
+        Note::Unwanted { stream, seq, .. } => {
             let out = stream_name(out.class(Class::Ack), names, me, stream);
             out.text(&format!(
                 " has no consumer for the message, so it does not store it. Sequence {seq} stays empty"
@@ -263,7 +263,7 @@ fn committed(
     let out = out.text(&format!(" has a quorum: entry {index} of the log of "));
     let out = out.group(names, group, me);
     let stored = step.server_note(|note| match note {
-        server::Note::Stored { stream, seq, subject } => Some((stream, *seq, subject)),
+        server::Note::Stored { stream, seq, subject, .. } => Some((stream, *seq, subject)),
         _ => None,
     });
     match (stored, names.group(group, me)) {

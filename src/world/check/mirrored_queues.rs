@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
+use super::Violation;
 use super::mirrored::origin_of;
-use super::{AckedMessage, Acknowledged, Violation};
 use crate::nats::api::Retention;
+use crate::world::results::AckedMessage;
 use crate::world::{Replica, StreamView, World};
 
 /// Checks that no acknowledged message is removed from such an origin before a replica of its mirror has
@@ -13,14 +14,12 @@ use crate::world::{Replica, StreamView, World};
 ///
 /// # Errors
 /// [`Violation::TaskLost`].
-pub fn mirrored_before_removal(
-    world: &World,
-    acknowledged: &Acknowledged,
-) -> Result<(), Violation> {
-    each(world, acknowledged, |acked, origin, mirror| {
+pub fn mirrored_before_removal(world: &World) -> Result<(), Violation> {
+    each(world, |acked, origin, mirror| {
         let store = origin.stream.store();
         let gone = store.last_seq() >= acked.seq && store.get(acked.seq).is_none();
-        let copies: Vec<bool> = mirror.replicas.iter().map(|copy| has(copy, acked)).collect();
+        let copies: Vec<bool> =
+            mirror.replicas.iter().map(|copy| acked.is_in(copy.stream)).collect();
         is_lost(gone, &copies).then(|| Violation::TaskLost {
             stream: Arc::clone(&acked.stream),
             seq: acked.seq,
@@ -34,9 +33,10 @@ pub fn mirrored_before_removal(
 ///
 /// # Errors
 /// [`Violation::MirrorDiffers`], [`Violation::TaskLeft`].
-pub fn all_is_mirrored(world: &World, acknowledged: &Acknowledged) -> Result<(), Violation> {
-    each(world, acknowledged, |acked, origin, mirror| {
-        let (seq, lacks) = (acked.seq, mirror.replicas.iter().find(|copy| !has(copy, acked)));
+pub fn all_is_mirrored(world: &World) -> Result<(), Violation> {
+    each(world, |acked, origin, mirror| {
+        let (seq, lacks) =
+            (acked.seq, mirror.replicas.iter().find(|copy| !acked.is_in(copy.stream)));
         if let Some(copy) = lacks {
             let (stream, server) = (Arc::clone(mirror.name), copy.server);
             return Some(Violation::MirrorDiffers { stream, server, seq });
@@ -50,11 +50,6 @@ pub fn all_is_mirrored(world: &World, acknowledged: &Acknowledged) -> Result<(),
 /// Returns whether a message is lost: removed from its origin, and in no replica of the mirror.
 fn is_lost(gone: bool, copies: &[bool]) -> bool {
     gone && !copies.contains(&true)
-}
-
-fn has(copy: &Replica<'_>, acked: &AckedMessage) -> bool {
-    let found = copy.stream.store().get(acked.seq);
-    found.is_some_and(|message| *message.payload == *acked.text.as_bytes())
 }
 
 /// Returns the mirror of a stream that removes acknowledged messages.
@@ -79,10 +74,9 @@ pub(super) fn mirror_of<'a, 'b>(
 /// mirror.
 fn each(
     world: &World,
-    acknowledged: &Acknowledged,
     ask: impl Fn(&AckedMessage, &Replica<'_>, &StreamView<'_>) -> Option<Violation>,
 ) -> Result<(), Violation> {
-    let streams = world.streams();
+    let (streams, acknowledged) = (world.streams(), world.acked_messages());
     for view in &streams {
         let Some(mirror) = mirror_of(world, &streams, view) else { continue };
         let Some(origin) = view.best() else { continue };
@@ -93,7 +87,7 @@ fn each(
         let here = |acked: &&AckedMessage| {
             acked.cluster == view.cluster && acked.stream == *view.name && acked.seq >= first
         };
-        for acked in acknowledged.all().filter(here) {
+        for acked in acknowledged.iter().filter(here) {
             if interest && first > mirror.best().map_or(0, |copy| copy.stream.store().last_seq()) {
                 continue;
             }

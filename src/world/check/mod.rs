@@ -15,7 +15,7 @@
 //! | an origin removes only what its mirror has | always | [`mirrored_before_removal`] |
 //! | the mirror gets all of it | once caught up | [`all_is_mirrored`] |
 //! | subjects that links deny stay in their cluster | always | [`DeniedSubjects`] |
-//! | acknowledged messages are stored | once converged | [`Acknowledged`] |
+//! | acknowledged messages are stored | once converged | [`nothing_is_lost`] |
 //! | all servers run, everything has a leader | 90 s after the last fault | [`has_recovered`] |
 //! | one leader, the same state everywhere | some time after the last fault | [`has_converged`] |
 //!
@@ -41,7 +41,7 @@ use std::sync::Arc;
 
 use crate::kernel::ProcId;
 
-pub use acknowledged::{AckedMessage, Acknowledged};
+pub use acknowledged::nothing_is_lost;
 pub use caught_up::sourcings_have_caught_up;
 pub use confirmed_acks::ConfirmedAcks;
 pub use converged::has_converged;

@@ -6,13 +6,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::Violation;
 use super::mirrored_queues::mirror_of;
-use super::{AckedMessage, Acknowledged, Violation};
 use crate::kernel::EventId;
 use crate::nats::Message;
 use crate::nats::api::Retention;
 use crate::nats::protocol::ClientOp;
 use crate::server::Frame;
+use crate::world::results::AckedMessage;
 use crate::world::{EventKind, Replica, World};
 
 /// A task: its cluster, stream and sequence.
@@ -50,12 +51,8 @@ impl Tasks {
     ///
     /// # Errors
     /// [`Violation::TaskLost`].
-    pub fn none_is_lost(
-        &self,
-        world: &World,
-        acknowledged: &Acknowledged,
-    ) -> Result<(), Violation> {
-        each(world, acknowledged, |task, replica| {
+    pub fn none_is_lost(&self, world: &World) -> Result<(), Violation> {
+        each(world, |task, replica| {
             let store = replica.stream.store();
             let lost = store.last_seq() >= task.seq && store.get(task.seq).is_none();
             (lost && !self.is_answered(task)).then(|| Violation::TaskLost {
@@ -71,12 +68,8 @@ impl Tasks {
     ///
     /// # Errors
     /// [`Violation::TaskLeft`].
-    pub fn all_are_done(
-        &self,
-        world: &World,
-        acknowledged: &Acknowledged,
-    ) -> Result<(), Violation> {
-        each(world, acknowledged, |task, replica| {
+    pub fn all_are_done(&self, world: &World) -> Result<(), Violation> {
+        each(world, |task, replica| {
             let left = replica.stream.store().get(task.seq).is_some() || !self.is_answered(task);
             left.then(|| Violation::TaskLeft {
                 stream: Arc::clone(&task.stream),
@@ -100,10 +93,9 @@ impl Tasks {
 /// Calls `ask` for every acknowledged message of every work queue, and every replica of the queue.
 fn each(
     world: &World,
-    acknowledged: &Acknowledged,
     ask: impl Fn(&AckedMessage, &Replica<'_>) -> Option<Violation>,
 ) -> Result<(), Violation> {
-    let streams = world.streams();
+    let (streams, acknowledged) = (world.streams(), world.acked_messages());
     for view in &streams {
         // If the queue has a mirror, that one acknowledges its messages.
         if !view.config().is_some_and(|config| config.retention == Retention::WorkQueue)
@@ -112,7 +104,7 @@ fn each(
             continue;
         }
         let here = |task: &&AckedMessage| task.cluster == view.cluster && task.stream == *view.name;
-        for task in acknowledged.all().filter(here) {
+        for task in acknowledged.iter().filter(here) {
             for replica in &view.replicas {
                 if let Some(violation) = ask(task, replica) {
                     return Err(violation);
@@ -168,8 +160,12 @@ mod tests {
     fn remembers_who_was_answered_where() {
         let mut tasks = Tasks::default();
         tasks.sent(1, &Message::new("$JS.ACK.S.c.1.7.5.17.0".to_owned(), ""));
-        let task =
-            |cluster, seq| AckedMessage { cluster, stream: "S".into(), seq, text: String::new() };
+        let task = |cluster, seq| AckedMessage {
+            cluster,
+            stream: "S".into(),
+            seq,
+            ..AckedMessage::default()
+        };
         assert!(tasks.is_answered(&task(1, 7)));
         assert!(!tasks.is_answered(&task(0, 7)));
         assert!(!tasks.is_answered(&task(1, 8)));

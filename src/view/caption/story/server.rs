@@ -38,7 +38,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             template(72, "changed|{} has a new configuration", &[cx.stream(stream)])
         }
         // The last server that had it.
-        Note::StreamDeleted { stream } if cx.view(stream).is_none() => {
+        Note::StreamDeleted { stream, .. } if cx.view(stream).is_none() => {
             template(72, "deleted|{} is deleted", &[Word::Code(stream)])
         }
         // Repeated actions of an application.
@@ -90,7 +90,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                 warning(86, "rejected|{} rejects the message: {}", &words)
             }
         },
-        Note::Removed { stream, first_seq, count, reason } if leads(cx, stream) => {
+        Note::Removed { stream, first_seq, count, reason, .. } if leads(cx, stream) => {
             removed(cx, stream, *first_seq, *count, *reason)
         }
         _ => None,

@@ -1,0 +1,143 @@
+//! The counts of the results, as a table: each row has the count's name, its meaning, and the messages that
+//! it counts.
+
+use super::{Moment, Outcome, TrackedMessage};
+
+/// A number in the results.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Count {
+    /// Messages that clients sent to a stream.
+    Published,
+    /// Messages for which their publisher got an ack.
+    Acknowledged,
+    /// Messages that were certainly not stored.
+    Rejected,
+    /// Messages whose publisher cannot know whether they were stored.
+    Unanswered,
+    /// Unanswered messages that were stored.
+    StoredAnyway,
+    /// The longest time that a publisher tried in vain.
+    LongestOutage,
+    /// Acknowledged messages that no server has.
+    Lost,
+    /// Acknowledged messages that only unreachable servers have.
+    Unreachable,
+    /// Messages that a stream stored more than once.
+    StoredTwice,
+    /// Messages that a consumer redelivered.
+    DeliveredAgain,
+    /// Messages that the clients of a consumer acknowledged more than once.
+    ProcessedTwice,
+}
+
+/// Everything about a count.
+struct Row {
+    label: &'static str,
+    meaning: &'static str,
+    /// Returns the moment at which a message became part of the count, if it is. Counts that do not follow
+    /// from the message alone have none.
+    moment: fn(&TrackedMessage) -> Option<Moment>,
+}
+
+impl Count {
+    /// All counts, in the order in which they are shown.
+    pub const ALL: [Self; 11] = [
+        Self::Published,
+        Self::Acknowledged,
+        Self::Rejected,
+        Self::Unanswered,
+        Self::StoredAnyway,
+        Self::LongestOutage,
+        Self::Lost,
+        Self::Unreachable,
+        Self::StoredTwice,
+        Self::DeliveredAgain,
+        Self::ProcessedTwice,
+    ];
+
+    const fn row(self) -> Row {
+        match self {
+            Self::Published => Row {
+                label: "Published",
+                meaning: "Messages sent to a stream, a bucket or an object store. A retry does not count again.",
+                moment: |message| message.client.is_some().then_some(message.published),
+            },
+            Self::Acknowledged => Row {
+                label: "Acknowledged",
+                meaning: "The publisher got an ack, at once or after a retry.",
+                moment: |message| message.is_acknowledged().then_some(message.answered),
+            },
+            Self::Rejected => Row {
+                label: "Rejected",
+                meaning: "The publisher got an error, so it knows that the message was not stored.",
+                moment: |message| {
+                    matches!(message.outcome, Outcome::Rejected(_)).then_some(message.answered)
+                },
+            },
+            Self::Unanswered => Row {
+                label: "Unanswered",
+                meaning: "No answer came in 5 s. The publisher cannot tell whether the message was stored.",
+                moment: |message| {
+                    (message.outcome == Outcome::Unanswered).then_some(message.answered)
+                },
+            },
+            Self::StoredAnyway => Row {
+                label: "Unanswered but stored",
+                meaning: "The publisher got no answer, but the stream stored the message anyway.",
+                moment: |message| {
+                    let stored = message.originals().next()?;
+                    (message.outcome == Outcome::Unanswered).then_some(stored.moment)
+                },
+            },
+            Self::LongestOutage => Row {
+                label: "Longest outage",
+                meaning: "The longest time that a publisher kept trying while its stream did not answer.",
+                moment: |_| None,
+            },
+            Self::Lost => Row {
+                label: "Acknowledged but lost",
+                meaning: "No server has the message, not even in a mirror. Removal by retention is not loss.",
+                moment: |_| None,
+            },
+            Self::Unreachable => Row {
+                label: "Only on unreachable servers",
+                meaning: "Every server that has the message is down, paused or cut off from its cluster.",
+                moment: |_| None,
+            },
+            Self::StoredTwice => Row {
+                label: "Stored twice",
+                meaning: "A stream stored the same message under two sequence numbers.",
+                moment: |message| Some(message.second_placement()?.moment),
+            },
+            Self::DeliveredAgain => Row {
+                label: "Delivered again",
+                meaning: "A consumer got no ack for the message, so it delivered it again.",
+                moment: |message| message.redelivered,
+            },
+            Self::ProcessedTwice => Row {
+                label: "Processed twice",
+                meaning: "The workers of one consumer finished the message twice: they sent two acks.",
+                moment: TrackedMessage::second_ack,
+            },
+        }
+    }
+
+    /// Returns its name: "Stored twice".
+    pub const fn label(self) -> &'static str {
+        self.row().label
+    }
+
+    /// Returns what it counts, in a sentence or two.
+    pub const fn meaning(self) -> &'static str {
+        self.row().meaning
+    }
+
+    /// Returns whether it is zero in a run in which nothing goes wrong.
+    pub const fn is_trouble(self) -> bool {
+        !matches!(self, Self::Published | Self::Acknowledged)
+    }
+
+    pub(super) fn moment(self, message: &TrackedMessage) -> Option<Moment> {
+        (self.row().moment)(message)
+    }
+}

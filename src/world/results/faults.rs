@@ -1,0 +1,74 @@
+//! The times at which faults were active, for the charts to mark.
+
+use std::sync::Arc;
+
+use crate::kernel::Time;
+use crate::world::{Fault, Input, World};
+
+/// The number of faults that are kept.
+const LATEST: usize = 200;
+
+/// A fault, from its injection until nothing of it is left.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FaultSpan {
+    /// What happened: "us-east/n1 is killed".
+    pub text: Arc<str>,
+    /// Its beginning.
+    pub from: Time,
+    /// Its end; `None` while it lasts. A fault that is over at once ends at its beginning.
+    pub to: Option<Time>,
+    /// What is left of it: a partition cuts many links, which can be healed one by one.
+    active: Vec<Fault>,
+}
+
+/// The last faults of a run, oldest first.
+#[derive(Debug, Clone, Default)]
+pub(super) struct FaultSpans(Arc<Vec<FaultSpan>>);
+
+impl FaultSpans {
+    pub(super) fn spans(&self) -> Vec<FaultSpan> {
+        self.0.to_vec()
+    }
+
+    pub(super) fn is_any_active(&self) -> bool {
+        self.0.iter().any(|span| span.to.is_none())
+    }
+
+    /// Records an input that was just applied, if it injects or heals a fault.
+    pub(super) fn read_input(&mut self, world: &World, input: &Input) {
+        match input {
+            Input::Fault(fault) => self.update(world, Some(fault.sentence())),
+            Input::Link { a, b, .. } => {
+                self.update(world, Some(format!("the link {a} – {b} changes")))
+            }
+            Input::Restart { .. } | Input::Resume { .. } | Input::Heal { .. } | Input::HealAll => {
+                self.update(world, None);
+            }
+            _ => {}
+        }
+    }
+
+    /// Ends the spans whose faults are over, and begins one for those that are new. `injected` describes the
+    /// input that has caused them.
+    pub(super) fn update(&mut self, world: &World, injected: Option<String>) {
+        let (mut new, now) = (world.faults(), world.now());
+        if new.is_empty() && injected.is_none() && !self.is_any_active() {
+            return;
+        }
+        let spans = Arc::make_mut(&mut self.0);
+        for span in spans.iter_mut().filter(|span| span.to.is_none()) {
+            span.active.retain(|fault| new.contains(fault));
+            new.retain(|fault| !span.active.contains(fault));
+            span.to = span.active.is_empty().then_some(now);
+        }
+        if let Some(text) = injected.or_else(|| new.first().map(Fault::state)) {
+            let to = new.is_empty().then_some(now);
+            spans.push(FaultSpan { text: text.into(), from: now, to, active: new });
+        }
+        if spans.len() > LATEST
+            && let Some(oldest) = spans.iter().position(|span| span.to.is_some())
+        {
+            spans.remove(oldest);
+        }
+    }
+}

@@ -1,0 +1,282 @@
+//! What is known about each message, and the totals of the counts, which follow every change.
+
+use std::sync::Arc;
+
+use crate::jetstream::cow::CowMap;
+use crate::jetstream::store::StoredId;
+use crate::kernel::{Digest, Time};
+use crate::nats::{Message, Subject};
+use crate::world::World;
+
+use super::Count;
+
+/// The number of bytes of a payload that are kept, to tell a person which message it is.
+const EXCERPT: usize = 48;
+/// The number of latest messages that are kept although no stream has them.
+const RECENT: u64 = 10_000;
+
+/// The number of a message, in the order of their first publishes.
+pub(super) type MessageId = u64;
+/// A stream: the index of its cluster in the topology, and its name.
+pub(super) type StreamKey = (usize, Arc<str>);
+
+/// A place in the history of a world.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+pub struct Moment {
+    /// The virtual time.
+    pub at: Time,
+    /// The number of steps and inputs up to it.
+    pub position: u64,
+}
+
+/// What a publisher knows about its message.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Outcome {
+    /// It waits for an answer, or has not asked for one.
+    Sent,
+    /// It got this error.
+    Rejected(Arc<str>),
+    /// It has given up waiting.
+    Unanswered,
+    /// It got an ack.
+    Acknowledged,
+}
+
+/// A sequence of a stream under which a message was stored.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Placement {
+    /// The index of the stream's cluster in the topology, and the stream's name.
+    pub stream: StreamKey,
+    /// The sequence, with the time that the stream gave the message.
+    pub id: StoredId,
+    /// The moment at which the first replica stored it.
+    pub moment: Moment,
+    /// True if a mirror or a source copied it there.
+    pub is_copy: bool,
+    /// True if the stream removed it on purpose.
+    pub is_removed: bool,
+}
+
+/// What an ack promised: this stream has this payload under this sequence.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Promise {
+    pub stream: Arc<str>,
+    pub seq: u64,
+    /// The [`digest`] of the payload.
+    pub payload: u64,
+}
+
+/// The ack of a client that has processed a message.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct ConsumerAck {
+    pub consumer: (StreamKey, Arc<str>),
+    /// The [`digest`] of the delivery's reply subject, until the consumer delivers the message again.
+    pub delivery: Option<u64>,
+    pub moment: Moment,
+}
+
+/// A message, with all its publishes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TrackedMessage {
+    /// The client that published it first; `None` if a server made it, such as a scheduled message.
+    pub client: Option<Arc<str>>,
+    /// Its subject.
+    pub subject: Subject,
+    /// The first bytes of its payload.
+    pub excerpt: Box<[u8]>,
+    /// The moment of its first publish.
+    pub published: Moment,
+    /// The number of its publishes.
+    pub tries: u32,
+    /// What its publisher knows.
+    pub outcome: Outcome,
+    /// The moment of that outcome.
+    pub answered: Moment,
+    /// The places where it was stored.
+    pub placements: Vec<Placement>,
+    /// The number of times that consumers delivered it again.
+    pub redeliveries: u32,
+    pub(super) redelivered: Option<Moment>,
+    /// The [`digest`] of its payload.
+    pub(super) payload: u64,
+    /// Acks of duplicates and of batches promise no sequence for this very publish.
+    pub(super) promise: Option<Promise>,
+    pub(super) acks: Vec<ConsumerAck>,
+}
+
+/// The messages of a run.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Messages {
+    all: CowMap<MessageId, Arc<TrackedMessage>>,
+    stored_twice: CowMap<MessageId, ()>,
+    /// For each count, the number of its messages, including those that are forgotten.
+    totals: [u64; Count::ALL.len()],
+    next: MessageId,
+    /// The number of messages that were left when old ones were last forgotten.
+    kept: usize,
+}
+
+/// Returns a number that stands for these bytes.
+pub(super) fn digest(parts: &[&[u8]]) -> u64 {
+    let mut digest = Digest::new(0);
+    parts.iter().for_each(|part| digest.bytes(part));
+    digest.value()
+}
+
+impl Moment {
+    /// Returns the moment at which a world is.
+    pub fn of(world: &World) -> Self {
+        Self { at: world.now(), position: world.position() }
+    }
+}
+
+impl Outcome {
+    /// Of the outcomes of several tries, the one with the highest rank holds. A rejection of one try says
+    /// nothing about another that got no answer.
+    const fn rank(&self) -> u8 {
+        match self {
+            Self::Sent => 0,
+            Self::Rejected(_) => 1,
+            Self::Unanswered => 2,
+            Self::Acknowledged => 3,
+        }
+    }
+}
+
+impl TrackedMessage {
+    pub(super) fn new(client: Option<Arc<str>>, message: &Message, moment: Moment) -> Self {
+        Self {
+            client,
+            subject: Arc::clone(&message.subject),
+            excerpt: message.payload.iter().take(EXCERPT).copied().collect(),
+            published: moment,
+            tries: 1,
+            outcome: Outcome::Sent,
+            answered: moment,
+            placements: Vec::new(),
+            redeliveries: 0,
+            redelivered: None,
+            payload: digest(&[&message.payload]),
+            promise: None,
+            acks: Vec::new(),
+        }
+    }
+
+    /// Returns the places where its publishes were stored, without the copies of mirrors and sources.
+    pub fn originals(&self) -> impl Iterator<Item = &Placement> + Clone {
+        self.placements.iter().filter(|placement| !placement.is_copy)
+    }
+
+    pub(super) fn is_acknowledged(&self) -> bool {
+        self.outcome == Outcome::Acknowledged
+    }
+
+    /// Adds the outcome of a try.
+    pub(super) fn learn(&mut self, outcome: Outcome, moment: Moment) {
+        if outcome.rank() > self.outcome.rank() {
+            (self.outcome, self.answered) = (outcome, moment);
+        }
+    }
+
+    /// Returns the first place where a stream stored it that had stored it before.
+    pub(super) fn second_placement(&self) -> Option<&Placement> {
+        first_repeated(self.originals(), |a, b| a.stream == b.stream)
+    }
+
+    /// Returns the moment at which a consumer's clients acknowledged it for the second time.
+    pub(super) fn second_ack(&self) -> Option<Moment> {
+        Some(first_repeated(self.acks.iter(), |a, b| a.consumer == b.consumer)?.moment)
+    }
+
+    /// Takes over what is known about a message that turns out to be an earlier try of this one.
+    pub(super) fn absorb(&mut self, earlier: &Self) {
+        self.published = earlier.published;
+        self.tries = self.tries.saturating_add(earlier.tries);
+        self.learn(earlier.outcome.clone(), earlier.answered);
+        self.placements.splice(..0, earlier.placements.iter().cloned());
+        self.acks.splice(..0, earlier.acks.iter().cloned());
+        self.redeliveries = self.redeliveries.saturating_add(earlier.redeliveries);
+        self.redelivered = earlier.redelivered.or(self.redelivered);
+    }
+}
+
+/// Returns the first item that is like one before it.
+fn first_repeated<'a, T>(
+    items: impl Iterator<Item = &'a T> + Clone,
+    alike: impl Fn(&T, &T) -> bool,
+) -> Option<&'a T> {
+    let repeats = |(n, item): &(usize, &T)| items.clone().take(*n).any(|other| alike(other, item));
+    items.clone().enumerate().find(repeats).map(|(_, item)| item)
+}
+
+impl Messages {
+    pub(super) fn get(&self, id: MessageId) -> Option<&TrackedMessage> {
+        self.all.get(&id).map(Arc::as_ref)
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = (MessageId, &TrackedMessage)> {
+        self.all.iter().map(|(id, message)| (*id, &**message))
+    }
+
+    pub(super) fn newest_first(&self) -> impl Iterator<Item = &TrackedMessage> {
+        self.all.iter_back_from(&MessageId::MAX).map(|(_, message)| &**message)
+    }
+
+    pub(super) fn stored_twice(&self) -> impl Iterator<Item = &TrackedMessage> {
+        self.stored_twice.iter().filter_map(|(id, ())| self.get(*id))
+    }
+
+    pub(super) const fn total(&self, count: Count) -> u64 {
+        self.totals[count as usize]
+    }
+
+    pub(super) fn add(&mut self, message: TrackedMessage) -> MessageId {
+        let id = self.next;
+        self.next += 1;
+        tally(&mut self.totals, &message, 1);
+        self.all.insert(id, Arc::new(message));
+        id
+    }
+
+    /// Changes a message, and the totals with it.
+    pub(super) fn update(&mut self, id: MessageId, change: impl FnOnce(&mut TrackedMessage)) {
+        let Some(message) = self.all.get_mut(&id).map(Arc::make_mut) else { return };
+        tally(&mut self.totals, message, -1);
+        change(message);
+        tally(&mut self.totals, message, 1);
+        if message.second_placement().is_some() {
+            self.stored_twice.insert(id, ());
+        }
+    }
+
+    /// Removes a message, also from the totals.
+    pub(super) fn take(&mut self, id: MessageId) -> Option<Arc<TrackedMessage>> {
+        let message = self.all.remove(&id)?;
+        tally(&mut self.totals, &message, -1);
+        Some(message)
+    }
+
+    /// Forgets old messages that no stream has, except for duplicates, whenever the number of messages has
+    /// doubled. So the record grows only as the streams do. Returns whether it was time for that.
+    pub(super) fn forget_old(&mut self) -> bool {
+        if self.all.len() < 2 * self.kept.max(RECENT as usize) {
+            return false;
+        }
+        let recent = self.next.saturating_sub(RECENT);
+        self.all.retain(|id, message| {
+            *id >= recent
+                || message.placements.iter().any(|placement| !placement.is_removed)
+                || message.second_placement().is_some()
+                || message.second_ack().is_some()
+        });
+        self.kept = self.all.len();
+        true
+    }
+}
+
+fn tally(totals: &mut [u64; Count::ALL.len()], message: &TrackedMessage, change: i64) {
+    for count in Count::ALL.into_iter().filter(|count| count.moment(message).is_some()) {
+        let total = &mut totals[count as usize];
+        *total = total.saturating_add_signed(change);
+    }
+}

@@ -1,0 +1,172 @@
+//! The results of a run: what became of the messages that clients published to streams.
+//!
+//! Publishes, answers and deliveries are read from the frames of the client protocol, so a client that only
+//! sends bytes counts like any other. The servers say which messages they stored and removed. A world carries
+//! this record with it, so its results are always those up to its own moment.
+//!
+//! # What makes two publishes the same message
+//!
+//! - They go to the same stream with the same `Nats-Msg-Id`.
+//! - The second is a retry: the same client sends the same subject, headers and payload again, after it got
+//!   no answer or "no responders". A stream's rejection is final, so what follows it is a new message.
+//! - A fault has sent one frame twice.
+//!
+//! Equal payloads alone do not: two equal publishes that were both acknowledged are two messages.
+
+mod count;
+mod faults;
+mod gauges;
+mod messages;
+mod outages;
+mod placements;
+mod publishes;
+mod record;
+mod series;
+mod whereabouts;
+
+use std::sync::Arc;
+
+use crate::kernel::{Span, Time};
+use crate::world::World;
+
+use messages::{MessageId, Messages};
+use series::Buckets;
+
+pub use count::Count;
+pub use faults::FaultSpan;
+pub use messages::{Moment, Outcome, Placement, TrackedMessage};
+pub use outages::Outage;
+pub(super) use record::Record;
+pub use series::Measure;
+pub use whereabouts::AckedMessage;
+
+/// The results of a run, up to a moment. Cheap to clone.
+#[derive(Debug, Clone, Default)]
+pub struct Results {
+    /// The time at which the world was set up, and the series begin. The counts include the setup.
+    pub start: Time,
+    /// The moment up to which they are computed.
+    pub end: Moment,
+    /// The mean time from a publish to its ack, since the start.
+    pub latency: Option<Span>,
+    /// The last faults, oldest first.
+    pub faults: Vec<FaultSpan>,
+    /// The longest outages, longest first.
+    pub outages: Vec<Outage>,
+    messages: Messages,
+    lost: Arc<[MessageId]>,
+    unreachable: Arc<[MessageId]>,
+    buckets: Buckets,
+}
+
+/// A message that is part of a count.
+#[derive(Debug, Clone, Copy)]
+pub struct Entry<'a> {
+    /// The moment at which it became part of the count. For one that is lost or unreachable, that of its ack.
+    pub moment: Moment,
+    /// The message.
+    pub message: &'a TrackedMessage,
+}
+
+/// A message that a stream has stored more than once.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Duplicate {
+    /// The index of the stream's cluster in the topology.
+    pub cluster: usize,
+    /// The stream.
+    pub stream: Arc<str>,
+    /// The sequences, oldest first. The stream may have removed some of them since.
+    pub seqs: Vec<u64>,
+}
+
+impl Results {
+    /// Returns a count: a number of messages, or nanoseconds for [`Count::LongestOutage`].
+    pub fn count(&self, count: Count) -> u64 {
+        match count {
+            Count::Lost => self.lost.len() as u64,
+            Count::Unreachable => self.unreachable.len() as u64,
+            Count::LongestOutage => self.longest_outage().as_nanos(),
+            _ => self.messages.total(count),
+        }
+    }
+
+    /// Returns the length of the longest outage; zero if there was none.
+    pub fn longest_outage(&self) -> Span {
+        self.outages.first().map_or(Span::ZERO, Outage::length)
+    }
+
+    /// Returns the messages of a count, newest first. In a long run, old ones that no stream has any more are
+    /// counted but not listed.
+    pub fn entries(&self, count: Count) -> Box<dyn Iterator<Item = Entry<'_>> + '_> {
+        let ids = match count {
+            Count::Lost => &self.lost,
+            Count::Unreachable => &self.unreachable,
+            _ => {
+                let entry = move |message| Some(Entry { moment: count.moment(message)?, message });
+                return Box::new(self.messages.newest_first().filter_map(entry));
+            }
+        };
+        let messages = ids.iter().rev().filter_map(|id| self.messages.get(*id));
+        Box::new(messages.map(|message| Entry { moment: message.answered, message }))
+    }
+
+    /// Returns the shortest interval for [`Self::series`]. It doubles as the run gets longer.
+    pub const fn resolution(&self) -> Span {
+        self.buckets.width()
+    }
+
+    /// Returns a measure for each interval from the start on; `None` where it has no value. `interval` is the
+    /// resolution, or a multiple of it.
+    pub fn series(&self, measure: Measure, interval: Span) -> Vec<Option<f64>> {
+        self.buckets.series(measure, interval, self.end.at)
+    }
+
+    /// Returns the highest value of a measure.
+    pub fn peak(&self, measure: Measure) -> Option<f64> {
+        let interval = self.resolution().max(measure.shortest_interval());
+        self.series(measure, interval).into_iter().flatten().reduce(f64::max)
+    }
+}
+
+impl World {
+    /// Stops recording results, which saves time and memory where they are never read.
+    #[must_use]
+    pub fn without_results(mut self) -> Self {
+        self.record = None;
+        self
+    }
+
+    /// Returns the results so far. Once a server has failed, this searches the streams for every acknowledged
+    /// message, so it is not for every frame.
+    pub fn results(&self) -> Results {
+        let Some(mut record) = self.record.clone() else { return Results::default() };
+        record.finish(self);
+        let (lost, unreachable) = whereabouts::missing(self, &record);
+        Results {
+            start: record.buckets.start(),
+            end: Moment::of(self),
+            latency: record.buckets.mean_latency(),
+            faults: record.faults.spans(),
+            outages: record.publishes.outages.longest(),
+            messages: record.messages,
+            lost: lost.into(),
+            unreachable: unreachable.into(),
+            buckets: record.buckets,
+        }
+    }
+
+    /// Returns the messages that are stored twice. Costs next to nothing.
+    pub fn duplicates(&self) -> Vec<Duplicate> {
+        let Some(record) = &self.record else { return Vec::new() };
+        let duplicate = |message: &TrackedMessage| {
+            let stream = &message.second_placement()?.stream;
+            let own = message.originals().filter(|placement| placement.stream == *stream);
+            let current = own.filter(|placement| !record.placements.is_replaced(placement));
+            let mut seqs: Vec<u64> = current.map(|placement| placement.id.0).collect();
+            seqs.sort_unstable();
+            let (cluster, stream) = (stream.0, Arc::clone(&stream.1));
+            (seqs.len() > 1).then_some(Duplicate { cluster, stream, seqs })
+        };
+        record.messages.stored_twice().filter_map(duplicate).collect()
+    }
+}

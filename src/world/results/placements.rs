@@ -1,0 +1,151 @@
+//! Which message each stream has stored under which sequence, and what its consumers' clients did with it.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::jetstream::cow::CowMap;
+use crate::jetstream::sourcing::{position_of, source_id};
+use crate::jetstream::store::StoredId;
+use crate::jetstream::stream::Publication;
+use crate::kernel::Time;
+use crate::nats::api::StreamConfig;
+use crate::nats::{Delivery, Message};
+use crate::world::World;
+
+use super::messages::{ConsumerAck, MessageId, Messages, StreamKey, digest};
+use super::{Moment, Placement};
+
+/// The messages that the streams have stored, including those removed since.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Placements {
+    streams: BTreeMap<StreamKey, CowMap<StoredId, MessageId>>,
+}
+
+impl Placements {
+    pub(super) fn get(&self, stream: &StreamKey, id: StoredId) -> Option<MessageId> {
+        self.streams.get(stream)?.get(&id).copied()
+    }
+
+    /// Returns the message that a stream stored last under a sequence.
+    fn latest(&self, stream: &StreamKey, seq: u64) -> Option<(StoredId, MessageId)> {
+        let (id, message) = self.streams.get(stream)?.iter_back_from(&(seq, Time::MAX)).next()?;
+        (id.0 == seq).then_some((*id, *message))
+    }
+
+    /// Returns whether the stream has used the sequence again, for another message.
+    pub(super) fn is_replaced(&self, placement: &Placement) -> bool {
+        self.latest(&placement.stream, placement.id.0).is_some_and(|(id, _)| id != placement.id)
+    }
+
+    /// Returns the message that a mirror or source has copied, if this is such a copy.
+    pub(super) fn original_of(
+        &self,
+        world: &World,
+        (cluster, config): (usize, &StreamConfig),
+        seq: u64,
+        Publication { message, at, .. }: &Publication,
+    ) -> Option<MessageId> {
+        let origin =
+            |source| Some((world.origin_cluster(cluster, source)?, source.name.as_str().into()));
+        if let Some(mirror) = &config.mirror {
+            return self.get(&origin(mirror)?, (seq, *at));
+        }
+        let (id, position) = position_of(message.header("Nats-Stream-Source")?)?;
+        let source = config.sources.iter().find(|source| source_id(source) == id)?;
+        Some(self.latest(&origin(source)?, position.seq)?.1)
+    }
+
+    /// Records that a message was stored.
+    pub(super) fn add(&mut self, messages: &mut Messages, id: MessageId, new: Placement) {
+        self.point_to(id, &new);
+        messages.update(id, |message| {
+            // A stream that has lost a message, and stores it again, has it only once.
+            message.placements.retain(|old| {
+                old.stream != new.stream || (old.id.0 < new.id.0 && !self.is_replaced(old))
+            });
+            message.placements.reserve_exact(1);
+            message.placements.push(new);
+        });
+    }
+
+    pub(super) fn point_to(&mut self, message: MessageId, placement: &Placement) {
+        self.streams.entry(placement.stream.clone()).or_default().insert(placement.id, message);
+    }
+
+    /// Records that a stream has removed messages on purpose.
+    pub(super) fn remove(&self, messages: &mut Messages, stream: &StreamKey, ids: &[StoredId]) {
+        for id in ids {
+            let Some(message) = self.get(stream, *id) else { continue };
+            messages.update(message, |message| {
+                for placement in &mut message.placements {
+                    placement.is_removed |= placement.id == *id && placement.stream == *stream;
+                }
+            });
+        }
+    }
+
+    /// Forgets the placements of messages that are forgotten.
+    pub(super) fn forget(&mut self, messages: &Messages) {
+        for stream in self.streams.values_mut() {
+            stream.retain(|_, message| messages.get(*message).is_some());
+        }
+    }
+
+    /// Returns the stream and the message of a delivery. Streams of several clusters can have its name, and
+    /// a mirror even has the same sequences and times; then it is the stream in the client's cluster.
+    fn delivered(&self, delivery: &Delivery, cluster: usize) -> Option<(&StreamKey, MessageId)> {
+        let id = (delivery.stream_seq, delivery.stored);
+        let named = self.streams.iter().filter(|((_, name), _)| *name == delivery.stream);
+        let found = named.filter_map(|(key, stream)| Some((key, *stream.get(&id)?)));
+        found.min_by_key(|(key, _)| key.0 != cluster)
+    }
+
+    /// Reads a message that a server sends to a client in a cluster, in case a consumer delivers it.
+    pub(super) fn read_delivery(
+        &self,
+        messages: &mut Messages,
+        (cluster, sent): (usize, &Message),
+        moment: Moment,
+    ) {
+        let Some(delivery) = Delivery::of(sent) else { return };
+        let Some((stream, id)) = self.delivered(&delivery, cluster) else { return };
+        let is_again = delivery.deliveries > 1;
+        if !is_again && messages.get(id).is_none_or(|message| message.acks.is_empty()) {
+            return;
+        }
+        let consumer = (stream.clone(), Arc::clone(&delivery.consumer));
+        messages.update(id, |message| {
+            if is_again {
+                message.redeliveries = message.redeliveries.saturating_add(1);
+                message.redelivered.get_or_insert(moment);
+            }
+            // A consumer that has lost its state delivers with the same reply subject as before.
+            for ack in message.acks.iter_mut().filter(|ack| ack.consumer == consumer) {
+                ack.delivery = None;
+            }
+        });
+    }
+
+    /// Reads the answer of a client in a cluster to a delivery. An ack counts when it is sent: the work is
+    /// done, whether the ack arrives or not.
+    pub(super) fn read_ack(
+        &self,
+        messages: &mut Messages,
+        (cluster, ack): (usize, &Message),
+        moment: Moment,
+    ) {
+        if !matches!(&*ack.payload, b"" | b"+ACK" | b"+OK") && !ack.payload.starts_with(b"+NXT") {
+            return;
+        }
+        let Some(parsed) = Delivery::parse(&ack.subject) else { return };
+        let Some((stream, id)) = self.delivered(&parsed, cluster) else { return };
+        let delivery = Some(digest(&[ack.subject.as_bytes()]));
+        messages.update(id, |message| {
+            if message.acks.iter().all(|earlier| earlier.delivery != delivery) {
+                let consumer = (stream.clone(), parsed.consumer);
+                message.acks.reserve_exact(1);
+                message.acks.push(ConsumerAck { consumer, delivery, moment });
+            }
+        });
+    }
+}

@@ -1,0 +1,406 @@
+//! Publishes and their answers, as a client sees them on the wire: decides which message a publish belongs
+//! to, and what its publisher knows.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::jetstream::cow::CowMap;
+use crate::jetstream::stream::fast_batch_of;
+use crate::kernel::{EventId, ProcId, Span, Time};
+use crate::nats::api::{PubAck, StreamConfig};
+use crate::nats::subject::matches;
+use crate::nats::{Message, NO_RESPONDERS, Subject};
+use crate::world::World;
+
+use super::messages::{MessageId, Messages, Promise, StreamKey, digest};
+use super::outages::Outages;
+use super::placements::Placements;
+use super::{Moment, Outcome, TrackedMessage};
+
+/// The time for which a client waits for an ack. Frames do not show when it gives up; this is the default of
+/// nats.go, nats-py and the simulated clients.
+const TIMEOUT: Span = Span::secs(5);
+/// The shortest timeout that a client is assumed to have. Equal publishes that follow each other sooner are
+/// sent without waiting, and are not retries.
+const SHORTEST_TIMEOUT: Span = Span::millis(500);
+
+/// What connects a publish with its answer and with the message that a stream stores.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Link {
+    Reply(Subject),
+    /// Without a reply subject, the digest of the payload. A stream may change the subject and the headers.
+    Payload(u64),
+}
+
+/// The link of a publish, and the event that sent it: a client may use a reply subject more than once.
+type AttemptKey = (Link, EventId);
+
+/// One publish of a message.
+#[derive(Debug, Clone)]
+struct Attempt {
+    /// `None` for a frame that only ends a batch.
+    message: Option<MessageId>,
+    client: ProcId,
+    /// The names of the client and of the stream.
+    name: Arc<str>,
+    stream: Arc<str>,
+    sent: Moment,
+    /// The digests of its subject, of its payload, and of both together with the headers.
+    subject: u64,
+    payload: u64,
+    content: u64,
+    /// The digest of its batch's ID.
+    batch: Option<u64>,
+    /// True while the client waits for an answer.
+    is_awaited: bool,
+    /// The stream that has stored it.
+    stored_in: Option<StreamKey>,
+    /// An equal message that the client sent next, while it waited: a retry, if no answer comes.
+    repeated_as: Option<MessageId>,
+}
+
+/// An answer to a publish.
+#[derive(Debug, Clone)]
+enum Answer {
+    Stream(Box<PubAck>),
+    NoResponders,
+}
+
+/// The publishes whose answer or storing may still come.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Publishes {
+    attempts: CowMap<AttemptKey, Attempt>,
+    deadlines: CowMap<(Time, EventId), Link>,
+    /// The answers on their way to clients, by the events that sent them.
+    answers: CowMap<EventId, (Subject, Answer)>,
+    /// For each stream, the messages by their `Nats-Msg-Id`.
+    ids: BTreeMap<Arc<str>, CowMap<Arc<str>, MessageId>>,
+    /// The messages that a client may try again, by their content.
+    failed: CowMap<(ProcId, u64), MessageId>,
+    /// The messages of open batches, which all get the answer to the last one.
+    batches: CowMap<(u64, MessageId), ()>,
+    /// The last publish of each client.
+    last: BTreeMap<ProcId, AttemptKey>,
+    /// For each client, the time and the subject of the last publish that got an ack, and the ack's time.
+    last_acks: BTreeMap<ProcId, ((Time, u64), Time)>,
+    pub outages: Outages,
+}
+
+impl Attempt {
+    fn publisher(&self) -> (Arc<str>, Arc<str>) {
+        (Arc::clone(&self.name), Arc::clone(&self.stream))
+    }
+}
+
+impl Link {
+    fn of(message: &Message) -> Self {
+        message
+            .reply
+            .clone()
+            .map_or_else(|| Self::Payload(digest(&[&message.payload])), Self::Reply)
+    }
+}
+
+/// Returns the stream that a subject belongs to, even if it is down; the one in this cluster if there are
+/// several. Requests to the API belong to none.
+fn stream_for<'a>(
+    world: &'a World,
+    cluster: usize,
+    subject: &str,
+) -> Option<(&'a Arc<str>, &'a StreamConfig)> {
+    let subject = match subject.strip_prefix("$JS.") {
+        // A bucket in another domain is written through that domain's API.
+        Some(rest) => {
+            rest.split_once(".API.").map(|(_, own)| own).filter(|own| own.starts_with('$'))?
+        }
+        None if subject.starts_with("_INBOX.") || subject.starts_with("$SYS.") => return None,
+        None => subject,
+    };
+    let of = |is_near: bool| {
+        let servers = world.servers();
+        let servers =
+            servers.filter(|(id, ..)| (world.cluster_of(*id) == Some(cluster)) == is_near);
+        let mut streams = servers.flat_map(|(_, _, server)| server.assignments().streams());
+        streams.find(|(_, stream)| stream.config.subjects.iter().any(|own| matches(own, subject)))
+    };
+    of(true).or_else(|| of(false)).map(|(name, stream)| (name, &*stream.config))
+}
+
+impl Publishes {
+    /// Reads a message that a client sends. `is_twin`: a fault sends the client's last frame again.
+    pub(super) fn read_publish(
+        &mut self,
+        (world, messages): (&World, &mut Messages),
+        (client, event): (ProcId, EventId),
+        message: &Message,
+        is_twin: bool,
+    ) {
+        let cluster = world.cluster_of(client).unwrap_or(0);
+        let Some((stream, config)) = stream_for(world, cluster, &message.subject) else { return };
+        let Some(slot) = world.sim().slots().get(client.0 as usize) else { return };
+        let (subject, payload) =
+            (digest(&[message.subject.as_bytes()]), digest(&[&message.payload]));
+        let headers = message.headers.as_ref().map_or(&[][..], |headers| headers.block());
+        let fast = message.reply.as_deref().and_then(fast_batch_of);
+        let batch = fast.map(|(id, _)| id).or_else(|| message.header("Nats-Batch-Id"));
+        let commit = message.header("Nats-Batch-Commit");
+        let mut attempt = Attempt {
+            message: None,
+            client,
+            name: Arc::clone(&slot.name),
+            stream: Arc::clone(stream),
+            sent: Moment::of(world),
+            subject,
+            payload,
+            content: digest(&[message.subject.as_bytes(), headers, &payload.to_le_bytes()]),
+            batch: batch.map(|id| digest(&[id.as_bytes(), &client.0.to_le_bytes()])),
+            is_awaited: message.reply.is_some()
+                && !config.no_ack
+                && (batch.is_none() || commit.is_some()),
+            stored_in: None,
+            repeated_as: None,
+        };
+        if fast.is_none_or(|(_, is_stored)| is_stored) && commit != Some("eob") {
+            let id = self.identify(messages, &attempt, message, is_twin);
+            attempt.message = Some(id);
+            if let Some(batch) = attempt.batch {
+                self.batches.insert((batch, id), ());
+            }
+        }
+        let link = Link::of(message);
+        self.deadlines.insert((world.now() + TIMEOUT, event), link.clone());
+        self.last.insert(client, (link.clone(), event));
+        self.attempts.insert((link, event), attempt);
+    }
+
+    /// Returns the message that a publish belongs to: an earlier one, or a new one.
+    fn identify(
+        &mut self,
+        messages: &mut Messages,
+        attempt: &Attempt,
+        message: &Message,
+        is_twin: bool,
+    ) -> MessageId {
+        let last = self.last.get(&attempt.client).and_then(|key| self.attempts.get_mut(key));
+        let last = last.filter(|last| last.content == attempt.content);
+        let msg_id = message.header("Nats-Msg-Id").filter(|id| !id.is_empty());
+        let known = match msg_id {
+            _ if is_twin => last.as_ref().and_then(|last| last.message),
+            Some(id) => self.ids.get(&attempt.stream).and_then(|ids| ids.get(id)).copied(),
+            None => self.failed.remove(&(attempt.client, attempt.content)),
+        };
+        if let Some(id) = known.filter(|id| messages.get(*id).is_some()) {
+            messages.update(id, |message| message.tries = message.tries.saturating_add(1));
+            return id;
+        }
+        let name = Some(Arc::clone(&attempt.name));
+        let id = messages.add(TrackedMessage::new(name, message, attempt.sent));
+        if let Some(msg_id) = msg_id {
+            self.ids.entry(Arc::clone(&attempt.stream)).or_default().insert(msg_id.into(), id);
+        } else if let Some(last) =
+            last.filter(|last| last.sent.at + SHORTEST_TIMEOUT <= attempt.sent.at)
+        {
+            last.repeated_as = Some(id);
+        }
+        id
+    }
+
+    /// Returns the publishes with a link, oldest first.
+    fn linked<'a>(&'a self, link: &'a Link) -> impl Iterator<Item = (&'a AttemptKey, &'a Attempt)> {
+        let from = self.attempts.iter_from(&(link.clone(), EventId(0)));
+        from.take_while(move |((other, _), _)| other == link)
+    }
+
+    /// Returns the message that a stream stores with this publish, if a client sent it.
+    pub(super) fn stored(&mut self, stream: &StreamKey, message: &Message) -> Option<MessageId> {
+        let (link, payload) = (Link::of(message), digest(&[&message.payload]));
+        let open =
+            || self.linked(&link).filter(|(_, attempt)| attempt.stored_in.as_ref() != Some(stream));
+        // A counter stores its total instead of the payload.
+        let found = open().find(|(_, attempt)| attempt.payload == payload);
+        let key = found.or_else(|| open().next())?.0.clone();
+        let attempt = self.attempts.get_mut(&key)?;
+        attempt.stored_in = Some(stream.clone());
+        let id = attempt.message;
+        if matches!(link, Link::Payload(_)) {
+            self.attempts.remove(&key);
+        }
+        id
+    }
+
+    /// Reads a message that a server sends to a client, in case it answers a publish.
+    pub(super) fn read_answer(&mut self, event: EventId, message: &Message) {
+        if self.linked(&Link::Reply(Arc::clone(&message.subject))).next().is_none() {
+            return;
+        }
+        let answer = match (message.status(), PubAck::parse(&message.payload)) {
+            (Some((NO_RESPONDERS, _)), _) => Answer::NoResponders,
+            (_, Some(ack)) => Answer::Stream(Box::new(ack)),
+            _ => return,
+        };
+        self.answers.insert(event, (Arc::clone(&message.subject), answer));
+    }
+
+    /// Handles a frame that will never arrive.
+    pub(super) fn dropped(&mut self, sent: EventId) {
+        self.answers.remove(&sent);
+    }
+
+    /// Handles a frame that arrives. Returns the latency of a publish and the number of its messages, if it
+    /// is their first ack.
+    pub(super) fn arrived(
+        &mut self,
+        messages: &mut Messages,
+        (client, sent): (ProcId, EventId),
+        moment: Moment,
+    ) -> Option<(Span, u64)> {
+        let (reply, answer) = self.answers.remove(&sent)?;
+        let link = Link::Reply(reply);
+        // An answer that comes after its client has given up tells the client nothing.
+        let waits = |attempt: &Attempt| attempt.is_awaited || attempt.batch.is_some();
+        let key = self.linked(&link).find(|(_, one)| one.client == client && waits(one))?.0.clone();
+        let attempt = self.attempts.remove(&key)?;
+        let Answer::Stream(ack) = answer else {
+            self.fail(messages, &attempt, Outcome::Rejected("no responders".into()), moment);
+            return None;
+        };
+        self.outages.answered(attempt.publisher(), attempt.sent.at, moment.at);
+        let ids = self.answered_with(&attempt);
+        if let Some(error) = ack.error {
+            let outcome = Outcome::Rejected((*error.description).into());
+            ids.iter().for_each(|id| {
+                messages.update(*id, |message| message.learn(outcome.clone(), moment))
+            });
+            return None;
+        }
+        self.last_acks.insert(client, ((attempt.sent.at, attempt.subject), moment.at));
+        self.failed.remove(&(client, attempt.content));
+        let promises = attempt.batch.is_none() && !ack.duplicate && ack.val.is_none();
+        let mut new = 0;
+        for id in ids {
+            messages.update(id, |message| {
+                new += u64::from(!message.is_acknowledged());
+                message.learn(Outcome::Acknowledged, moment);
+                if promises {
+                    let (stream, seq) = (ack.stream.as_str().into(), ack.seq);
+                    message.promise = Some(Promise { stream, seq, payload: attempt.payload });
+                }
+            });
+        }
+        (new > 0).then(|| (moment.at.since(attempt.sent.at), new))
+    }
+
+    /// Returns the messages that the answer to a publish is for: its own, or those of its batch.
+    fn answered_with(&mut self, attempt: &Attempt) -> Vec<MessageId> {
+        let Some(batch) = attempt.batch else { return attempt.message.into_iter().collect() };
+        let members =
+            self.batches.iter_from(&(batch, 0)).take_while(|((other, _), ())| *other == batch);
+        let ids: Vec<MessageId> = members.map(|((_, id), ())| *id).collect();
+        for id in &ids {
+            self.batches.remove(&(batch, *id));
+        }
+        ids
+    }
+
+    /// Records that no stream answered a publish, so that its client may try again.
+    fn fail(
+        &mut self,
+        messages: &mut Messages,
+        attempt: &Attempt,
+        outcome: Outcome,
+        moment: Moment,
+    ) {
+        for id in self.answered_with(attempt) {
+            messages.update(id, |message| message.learn(outcome.clone(), moment));
+            if messages.get(id).is_some_and(|message| !message.is_acknowledged()) {
+                self.outages.failed(attempt.publisher(), attempt.sent, moment.at);
+                if attempt.repeated_as.is_none() {
+                    self.failed.insert((attempt.client, attempt.content), id);
+                }
+            }
+        }
+    }
+
+    /// Lets clients give up the publishes that they have waited for long enough.
+    pub(super) fn time_out(
+        &mut self,
+        messages: &mut Messages,
+        placements: &mut Placements,
+        now: Moment,
+    ) {
+        while let Some((&(at, event), _)) =
+            self.deadlines.first().filter(|((at, _), _)| *at <= now.at)
+        {
+            let Some(link) = self.deadlines.remove(&(at, event)) else { break };
+            let key = (link, event);
+            let Some(attempt) = self.attempts.get(&key) else { continue };
+            // A client that sends the chunks of an object at once waits as long as acks keep coming.
+            let last_ack = self.last_acks.get(&attempt.client);
+            let last_ack =
+                last_ack.filter(|(burst, _)| *burst == (attempt.sent.at, attempt.subject));
+            match last_ack.map(|(_, acked)| *acked + TIMEOUT).filter(|later| *later > at) {
+                Some(later) => {
+                    self.deadlines.insert((later, event), key.0);
+                }
+                None => self.give_up(messages, placements, &key, Moment { at, ..now }),
+            }
+        }
+    }
+
+    /// Gives up all publishes of a client that has ended.
+    pub(super) fn client_ended(
+        &mut self,
+        messages: &mut Messages,
+        placements: &mut Placements,
+        client: ProcId,
+        moment: Moment,
+    ) {
+        let own = self
+            .attempts
+            .iter()
+            .filter(|(_, attempt)| attempt.client == client && attempt.is_awaited);
+        for key in own.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
+            self.give_up(messages, placements, &key, moment);
+        }
+    }
+
+    fn give_up(
+        &mut self,
+        messages: &mut Messages,
+        placements: &mut Placements,
+        key: &AttemptKey,
+        moment: Moment,
+    ) {
+        let Some(attempt) = self.attempts.get_mut(key) else { return };
+        if !std::mem::take(&mut attempt.is_awaited) {
+            if attempt.batch.is_none() {
+                self.attempts.remove(key);
+            }
+            return;
+        }
+        // The publish stays, because a stream may still store it.
+        let before = attempt.clone();
+        attempt.message = attempt.repeated_as.or(attempt.message);
+        self.fail(messages, &before, Outcome::Unanswered, moment);
+        if let (Some(id), Some(retry)) = (before.message, before.repeated_as)
+            && let Some(earlier) = messages.take(id)
+        {
+            earlier.placements.iter().for_each(|placement| placements.point_to(retry, placement));
+            messages.update(retry, |message| message.absorb(&earlier));
+        }
+    }
+
+    /// Forgets the message IDs of a deleted stream: in a new one of the same name, they are new messages.
+    pub(super) fn stream_deleted(&mut self, stream: &str) {
+        self.ids.remove(stream);
+    }
+
+    /// Forgets the publishes of messages that are forgotten.
+    pub(super) fn forget(&mut self, messages: &Messages) {
+        let is_kept = |id: &MessageId| messages.get(*id).is_some();
+        self.attempts.retain(|_, attempt| attempt.message.as_ref().is_none_or(is_kept));
+        self.failed.retain(|_, id| is_kept(id));
+        self.batches.retain(|(_, id), ()| is_kept(id));
+        self.ids.values_mut().for_each(|ids| ids.retain(|_, id| is_kept(id)));
+    }
+}

@@ -1,0 +1,183 @@
+//! The record that a world keeps for its results. It reads each event once, right after its step, so the
+//! trace may forget old ones. Clones share nearly all of it.
+
+use std::sync::Arc;
+
+use crate::jetstream::stream::Publication;
+use crate::kernel::{DropReason, EventId, OneShotFault, ProcId, Time};
+use crate::nats::protocol::{ClientOp, ServerOp};
+use crate::server::{self, Frame};
+use crate::world::{Event, EventKind, Input, Note, World};
+
+use super::faults::FaultSpans;
+use super::gauges::Gauges;
+use super::messages::{Messages, StreamKey};
+use super::placements::Placements;
+use super::publishes::Publishes;
+use super::series::Buckets;
+use super::{Moment, Placement, TrackedMessage};
+
+/// Everything that the results of a world are computed from.
+#[derive(Debug, Clone, Default)]
+pub(in crate::world) struct Record {
+    pub(super) messages: Messages,
+    pub(super) publishes: Publishes,
+    pub(super) placements: Placements,
+    pub(super) buckets: Buckets,
+    pub(super) faults: FaultSpans,
+    /// True if a server has ever gone down. Until then, none can have lost a message.
+    pub(super) has_crashed: bool,
+    /// The number of the next event to read.
+    next: u64,
+    /// The time of the last change of a stream or consumer, if the gauges were not read since.
+    changed_at: Option<Time>,
+    /// The events that set a fault which sends a frame twice: they are the cause of the second frame.
+    twins: Vec<EventId>,
+    /// True if a fault may have begun or ended in the events that were read last.
+    faults_changed: bool,
+}
+
+impl Record {
+    /// Starts the series, when the world is set up.
+    pub(in crate::world) fn begin(&mut self, world: &World) {
+        self.read(world);
+        self.buckets = Buckets::starting(world.now());
+        self.changed_at = Some(world.now());
+    }
+
+    /// Reads the gauges if they are due, before the world does something at this time.
+    pub(in crate::world) fn pass_time(&mut self, world: &World, to: Time) {
+        if self.changed_at.is_some_and(|changed| self.buckets.is_due(changed, to)) {
+            self.read_gauges(world);
+        }
+    }
+
+    /// Brings everything up to the world's time, for its results.
+    pub(super) fn finish(&mut self, world: &World) {
+        self.read(world);
+        self.read_gauges(world);
+        self.buckets.reach(world.now());
+    }
+
+    fn read_gauges(&mut self, world: &World) {
+        if let Some(at) = self.changed_at.take() {
+            self.buckets.add_gauges(at, Gauges::of(world));
+        }
+    }
+
+    /// Reads the events of an input.
+    pub(in crate::world) fn read_input(&mut self, world: &World, input: &Input) {
+        self.faults.read_input(world, input);
+        self.read(world);
+    }
+
+    /// Reads the events since the last call.
+    pub(in crate::world) fn read(&mut self, world: &World) {
+        self.publishes.time_out(&mut self.messages, &mut self.placements, Moment::of(world));
+        let trace = world.sim().trace();
+        for event in trace.since(EventId(std::mem::replace(&mut self.next, trace.len()))) {
+            self.read_event(world, event);
+        }
+        if std::mem::take(&mut self.faults_changed) {
+            self.faults.update(world, None);
+        }
+        if self.messages.forget_old() {
+            self.placements.forget(&self.messages);
+            self.publishes.forget(&self.messages);
+        }
+    }
+
+    fn read_event(&mut self, world: &World, event: &Event) {
+        let Self { messages, publishes, placements, .. } = self;
+        let (place, moment) = (event.place, Moment::of(world));
+        let cluster = || world.cluster_of(place).unwrap_or(0);
+        match &event.kind {
+            EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
+                if message.subject.starts_with("$JS.ACK.") {
+                    return placements.read_ack(messages, (cluster(), message), moment);
+                }
+                let is_twin = event.cause.is_some_and(|cause| self.twins.contains(&cause));
+                self.twins.retain(|set| Some(*set) != event.cause);
+                self.faults_changed |= is_twin;
+                publishes.read_publish((world, messages), (place, event.id), message, is_twin);
+            }
+            EventKind::Sent { frame: Frame::Server(ServerOp::Msg { message, .. }), .. } => {
+                match message.reply {
+                    Some(_) => placements.read_delivery(messages, (cluster(), message), moment),
+                    None => publishes.read_answer(event.id, message),
+                }
+            }
+            EventKind::Arrived { sent, .. } => {
+                if let Some((latency, count)) = publishes.arrived(messages, (place, *sent), moment)
+                {
+                    self.buckets.add_acks(moment.at, latency, count);
+                }
+            }
+            EventKind::Dropped { sent, reason } => {
+                publishes.dropped(*sent);
+                self.faults_changed |= *reason == DropReason::OneShotFault;
+            }
+            EventKind::Crashed { .. } | EventKind::Removed => {
+                publishes.client_ended(messages, placements, place, moment);
+                self.has_crashed |= world.server(place).is_some();
+                (self.changed_at, self.faults_changed) = (Some(moment.at), true);
+            }
+            EventKind::OneShotSet { one_shot: OneShotFault::Twice } => self.twins.push(event.id),
+            EventKind::Note(Note::Server(note)) => self.read_note(world, place, note),
+            _ => {}
+        }
+    }
+
+    fn read_note(&mut self, world: &World, server: ProcId, note: &server::Note) {
+        let key = |stream| (world.cluster_of(server).unwrap_or(0), Arc::clone(stream));
+        match note {
+            server::Note::Stored { stream, seq, publication, .. }
+            | server::Note::Unwanted { stream, seq, publication } => {
+                self.stored(world, server, (key(stream), *seq), publication);
+            }
+            server::Note::Removed { stream, messages, .. } => {
+                self.placements.remove(&mut self.messages, &key(stream), messages);
+            }
+            server::Note::StreamDeleted { stream, messages } => {
+                self.placements.remove(&mut self.messages, &key(stream), messages);
+                self.publishes.stream_deleted(stream);
+            }
+            // An election ends a fault that decides it.
+            server::Note::Elected { .. } => self.faults_changed |= self.faults.is_any_active(),
+            server::Note::SnapshotInstalled { .. } => {}
+            _ if note.stream().is_some() => {}
+            _ => return,
+        }
+        self.changed_at = Some(world.now());
+    }
+
+    /// Records that a replica has stored a message, if it is the first to do so.
+    fn stored(
+        &mut self,
+        world: &World,
+        server: ProcId,
+        (stream, seq): (StreamKey, u64),
+        publication: &Publication,
+    ) {
+        let (id, moment) = ((seq, publication.at), Moment::of(world));
+        if self.placements.get(&stream, id).is_some() {
+            return;
+        }
+        let hosted = world.server(server).and_then(|server| server.stream(&stream.1));
+        let original = hosted.and_then(|hosted| {
+            self.placements.original_of(world, (stream.0, hosted.stream.config()), seq, publication)
+        });
+        let message = original
+            .or_else(|| self.publishes.stored(&stream, &publication.message))
+            .unwrap_or_else(|| {
+                self.messages.add(TrackedMessage::new(None, &publication.message, moment))
+            });
+        // With interest retention, a message that no consumer wants is removed at once.
+        let (is_copy, is_removed) = (original.is_some(), !publication.wanted);
+        self.placements.add(
+            &mut self.messages,
+            message,
+            Placement { stream, id, moment, is_copy, is_removed },
+        );
+    }
+}

@@ -1,0 +1,170 @@
+//! Where the acknowledged messages are now: on a reachable server, only on unreachable ones, or nowhere.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use crate::jetstream::raft::Entry;
+use crate::jetstream::stream::Stream;
+use crate::kernel::{ProcId, ProcState, Time};
+use crate::server::GroupEntry;
+use crate::world::{Replica, StreamView, World};
+
+use super::messages::{MessageId, StreamKey, digest};
+use super::{Placement, Record, TrackedMessage};
+
+/// A message that a stream has acknowledged to its publisher, under a sequence of its own.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct AckedMessage {
+    /// The cluster of the stream.
+    pub cluster: usize,
+    /// The stream that the ack names.
+    pub stream: Arc<str>,
+    /// The sequence that the ack names.
+    pub seq: u64,
+    /// The beginning of its payload.
+    pub text: String,
+    /// True if the stream has removed it on purpose.
+    pub is_removed: bool,
+    /// A digest of its whole payload.
+    pub payload: u64,
+}
+
+impl AckedMessage {
+    /// Returns whether a replica of its stream, or of a mirror, has its payload under its sequence.
+    pub fn is_in(&self, replica: &Stream) -> bool {
+        replica.store().get(self.seq).is_some_and(|found| digest(&[&found.payload]) == self.payload)
+    }
+}
+
+impl World {
+    /// Returns what the acks to publishers have promised, oldest first.
+    pub fn acked_messages(&self) -> Vec<AckedMessage> {
+        let acked = |message: &TrackedMessage| {
+            let promise = message.promise.as_ref()?;
+            let is_it =
+                |place: &&Placement| place.stream.1 == promise.stream && place.id.0 == promise.seq;
+            let placement = message.originals().find(is_it);
+            let publisher = || self.cluster_of(self.process(message.client.as_deref()?)?);
+            Some(AckedMessage {
+                cluster: placement.map(|placement| placement.stream.0).or_else(publisher)?,
+                stream: Arc::clone(&promise.stream),
+                seq: promise.seq,
+                text: String::from_utf8_lossy(&message.excerpt).into_owned(),
+                is_removed: placement.is_some_and(|placement| placement.is_removed),
+                payload: promise.payload,
+            })
+        };
+        let messages = self.record.iter().flat_map(|record| record.messages.iter());
+        messages.filter_map(|(_, message)| acked(message)).collect()
+    }
+}
+
+/// The best place where a message is, from bad to good.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Whereabouts {
+    Nowhere,
+    Unreachable,
+    Reachable,
+}
+
+/// The replicas of a stream, prepared for many searches.
+struct Holders<'a> {
+    leader: Option<&'a Stream>,
+    replicas: Vec<Holder<'a>>,
+}
+
+struct Holder<'a> {
+    stream: &'a Stream,
+    /// The times and payloads of the messages in its Raft log that are not applied yet.
+    logged: BTreeSet<(Time, u64)>,
+    whereabouts: Whereabouts,
+}
+
+/// Returns the acknowledged messages that are lost, and those that are only on unreachable servers.
+pub(super) fn missing(world: &World, record: &Record) -> (Vec<MessageId>, Vec<MessageId>) {
+    let (mut lost, mut unreachable) = (Vec::new(), Vec::new());
+    if !record.has_crashed && world.servers().all(|(server, ..)| is_reachable(world, server)) {
+        return (lost, unreachable);
+    }
+    let key = |view: &StreamView<'_>| (view.cluster, Arc::clone(view.name));
+    let views = world.streams();
+    let streams: BTreeMap<StreamKey, Holders<'_>> =
+        views.iter().map(|view| (key(view), Holders::of(world, view))).collect();
+    for (id, message) in record.messages.iter().filter(|(_, message)| should_exist(message)) {
+        let mut best = Whereabouts::Nowhere;
+        for placement in &message.placements {
+            let stream = streams.get(&placement.stream).filter(|_| best != Whereabouts::Reachable);
+            best = stream.map_or(best, |stream| best.max(stream.find(placement, message.payload)));
+        }
+        match best {
+            Whereabouts::Nowhere => lost.push(id),
+            Whereabouts::Unreachable => unreachable.push(id),
+            Whereabouts::Reachable => {}
+        }
+    }
+    (lost, unreachable)
+}
+
+/// Returns whether a message was acknowledged as stored, and its stream has not removed it on purpose.
+fn should_exist(message: &TrackedMessage) -> bool {
+    let was_stored = message.promise.is_some() || !message.placements.is_empty();
+    let is_removed = message.originals().any(|placement| placement.is_removed);
+    message.is_acknowledged() && was_stored && !is_removed
+}
+
+/// Returns whether a server runs, and has working links to at least half of the running servers of its
+/// cluster, itself included.
+fn is_reachable(world: &World, server: ProcId) -> bool {
+    let runs = |id: &ProcId| world.sim().state(*id) == Some(ProcState::Up);
+    let cluster = world.processes_of(world.cluster_of(server).unwrap_or(0));
+    let running: Vec<ProcId> = cluster.filter(runs).collect();
+    let is_linked =
+        |peer: &&ProcId| world.sim().link(server, **peer).is_none_or(|link| !link.is_faulty());
+    runs(&server) && 2 * running.iter().filter(is_linked).count() >= running.len()
+}
+
+impl<'a> Holders<'a> {
+    fn of(world: &World, view: &StreamView<'a>) -> Self {
+        let holder = |replica: &Replica<'a>| Holder {
+            stream: replica.stream,
+            logged: logged(replica),
+            whereabouts: match is_reachable(world, replica.server) {
+                true => Whereabouts::Reachable,
+                false => Whereabouts::Unreachable,
+            },
+        };
+        let mut replicas: Vec<Holder<'a>> = view.replicas.iter().map(holder).collect();
+        replicas.sort_by_key(|holder| std::cmp::Reverse(holder.whereabouts));
+        Self { leader: view.best().filter(|best| best.is_leader).map(|best| best.stream), replicas }
+    }
+
+    fn find(&self, placement: &Placement, payload: u64) -> Whereabouts {
+        let (seq, at) = placement.id;
+        // If the leader has another message there, a replica that still has this one is out of date.
+        if self
+            .leader
+            .and_then(|leader| leader.store().get(seq))
+            .is_some_and(|found| found.at != at)
+        {
+            return Whereabouts::Nowhere;
+        }
+        let has = |holder: &&Holder<'_>| {
+            holder.stream.store().get(seq).is_some_and(|found| found.at == at)
+                || holder.logged.contains(&(at, payload))
+        };
+        self.replicas.iter().find(has).map_or(Whereabouts::Nowhere, |holder| holder.whereabouts)
+    }
+}
+
+/// A follower learns only after the ack that a message is committed. Until then it has it in its log.
+fn logged(replica: &Replica<'_>) -> BTreeSet<(Time, u64)> {
+    let Some(raft) = replica.raft else { return BTreeSet::new() };
+    let entries = (raft.applied() + 1..=raft.last_index()).filter_map(|index| raft.entry(index));
+    let publications = entries.flat_map(|entry| match &entry.data {
+        Entry::Normal(GroupEntry::Stream(command)) => command.publications(),
+        _ => &[],
+    });
+    publications
+        .map(|publication| (publication.at, digest(&[&publication.message.payload])))
+        .collect()
+}
