@@ -1,6 +1,9 @@
-//! Measuring the engine: natively, in a browser (compiled like the page), and against a real nats-server.
+//! Measuring the engine: natively, in a browser (compiled like the page), and against a real nats-server;
+//! and measuring the built page.
 
-use anyhow::{Context, Result};
+use std::path::PathBuf;
+
+use anyhow::{Context, Result, ensure};
 use clap::Args;
 use xshell::{Shell, cmd};
 
@@ -16,6 +19,9 @@ pub(crate) struct BenchArgs {
     /// Measure in a browser, compiled like the page
     #[arg(long)]
     browser: bool,
+    /// Measure the built page (dist/, or the folder in $DIST): frames, memory after an hour, size
+    #[arg(long)]
+    page: bool,
     /// Send the same traffic to the real nats-server, the bridge and the engine
     #[arg(long)]
     real: bool,
@@ -28,11 +34,21 @@ pub(crate) struct BenchArgs {
 pub(crate) fn run(sh: &Shell, args: &BenchArgs) -> Result<()> {
     if args.browser {
         in_browser(sh)
+    } else if args.page {
+        built_page(sh)
     } else if args.real {
         beside_real_server(sh)
     } else {
         Ok(cargo(sh, "bench").arg("--bench=engine").args(&args.cargo_args).run()?)
     }
+}
+
+fn built_page(sh: &Shell) -> Result<()> {
+    require(sh, &[Requirement::Node, Requirement::Browser])?;
+    let dist = PathBuf::from(sh.var_os("DIST").unwrap_or_else(|| "dist".into()));
+    let is_built = sh.path_exists(dist.join("index.html"));
+    ensure!(is_built, "there is no page in {}; `cargo xtask build` makes it", dist.display());
+    Ok(cmd!(sh, "node benches/page.mjs").env("CHROMIUM", requirements::browser()?).run()?)
 }
 
 fn in_browser(sh: &Shell) -> Result<()> {

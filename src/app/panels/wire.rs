@@ -1,10 +1,13 @@
 //! The wire view: the exact protocol lines around this moment.
 
+use std::sync::Arc;
+
 use leptos::html::Div;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use crate::view::base::format::count;
+use crate::view::model::WireLine;
 use crate::view::{Entity, PlayerCommand};
 
 use crate::app::state::handle::PlayerHandle;
@@ -16,6 +19,7 @@ const FADE: i32 = 14;
 #[component]
 pub(crate) fn Wire() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
+    player.watch_wire();
     let lines = Memo::new(move |_| player.model.read().wire.clone());
     let list = NodeRef::<Div>::new();
     // Not whenever a line changes: a line must stay under the pointer.
@@ -43,37 +47,12 @@ pub(crate) fn Wire() -> impl IntoView {
                 aria-label="Protocol lines"
             >
                 <div class="wire__all">
-                    {move || {
-                        lines
-                            .get()
-                            .iter()
-                            .map(|line| {
-                                let event = line.event;
-                                view! {
-                                    <button
-                                        type="button"
-                                        class="wire__line"
-                                        class:hot=line.highlighted
-                                        class:now=line.now
-                                        data-entity=Entity::Event(event).id()
-                                        title=format!("{} to {}, {}", line.from, line.to, count(line.bytes as u64, "byte"))
-                                        on:click=move |_| player.select(Some(Entity::Event(event)))
-                                        on:pointerenter=move |_| {
-                                            player.dispatch(PlayerCommand::Hover(Some(Entity::Event(event))));
-                                        }
-                                        on:pointerleave=move |_| player.dispatch(PlayerCommand::Hover(None))
-                                    >
-                                        <span class="wire__way">{format!("{} → {}", line.from, line.to)}</span>
-                                        <span class="wire__verb" style:color=line.class.token().var()>
-                                            {line.verb.clone()}
-                                        </span>
-                                        <span class="wire__rest">{format!(" {}", line.rest)}</span>
-                                        <span class="wire__body">{line.body.join("\n")}</span>
-                                    </button>
-                                }
-                            })
-                            .collect_view()
-                    }}
+                    // On another branch, the same number is another event.
+                    <For
+                        each=move || lines.with(|lines| lines.to_vec())
+                        key=|line| (line.event, line.at, line.rest.clone(), line.body.clone())
+                        children=move |line| wire_line(player, lines, line)
+                    />
                     {move || {
                         let none = lines.with(|lines| lines.is_empty());
                         none.then(|| view! { <p class="quiet">"Nothing was sent yet. Publish something."</p> })
@@ -81,6 +60,35 @@ pub(crate) fn Wire() -> impl IntoView {
                 </div>
             </div>
         </div>
+    }
+}
+
+/// Returns a line. Only its marks change while it is in the list.
+fn wire_line(player: PlayerHandle, all: Memo<Arc<Vec<WireLine>>>, line: WireLine) -> impl IntoView {
+    let event = line.event;
+    let marks = Memo::new(move |_| {
+        let now =
+            all.read().iter().find(|now| now.event == event).map(|it| (it.highlighted, it.now));
+        now.unwrap_or_default()
+    });
+    let hover = move |entity| player.dispatch(PlayerCommand::Hover(entity));
+    view! {
+        <button
+            type="button"
+            class="wire__line"
+            class:hot=move || marks.get().0
+            class:now=move || marks.get().1
+            data-entity=Entity::Event(event).id()
+            title=format!("{} to {}, {}", line.from, line.to, count(line.bytes as u64, "byte"))
+            on:click=move |_| player.select(Some(Entity::Event(event)))
+            on:pointerenter=move |_| hover(Some(Entity::Event(event)))
+            on:pointerleave=move |_| hover(None)
+        >
+            <span class="wire__way">{format!("{} → {}", line.from, line.to)}</span>
+            <span class="wire__verb" style:color=line.class.token().var()>{line.verb}</span>
+            <span class="wire__rest">{format!(" {}", line.rest)}</span>
+            <span class="wire__body">{line.body.join("\n")}</span>
+        </button>
     }
 }
 

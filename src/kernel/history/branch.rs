@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use super::{BranchId, LoggedInput, Machine, PERIOD};
 
-/// The most keyframes of a branch. A run of up to three periods is never computed again.
-pub(super) const KEYFRAMES: usize = 3 * PERIOD as usize;
+/// The most keyframes of a branch. A run of up to two periods is never computed again.
+pub(super) const KEYFRAMES: usize = 2 * PERIOD as usize;
 /// The most checkpoints of a branch. Beyond that they are thinned out, and going back takes longer.
-pub(super) const CHECKPOINTS: usize = 64;
+pub(super) const CHECKPOINTS: usize = 32;
 
 /// One course of events.
 #[derive(Debug, Clone)]

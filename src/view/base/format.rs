@@ -90,6 +90,33 @@ pub fn rounded(value: f64, decimals: i32) -> f64 {
     if rounded.is_normal() { rounded } else { 0.0 }
 }
 
+/// Returns [`rounded`] as text. A picture has thousands of numbers, and this is several times faster than
+/// formatting a float.
+pub fn decimal(value: f64, decimals: u32) -> String {
+    let scaled = (value * f64::from(10_u32.pow(decimals))).round();
+    let mut rest = if scaled.is_finite() { scaled.abs() as u64 } else { 0 };
+    let is_negative = rest > 0 && value < 0.0;
+    let mut decimals = decimals;
+    while decimals > 0 && rest.is_multiple_of(10) {
+        (rest, decimals) = (rest / 10, decimals - 1);
+    }
+    // From the last character to the first.
+    let mut text = Vec::with_capacity(8);
+    for place in 0.. {
+        if place == decimals && place > 0 {
+            text.push(b'.');
+        }
+        text.push(b'0' + (rest % 10) as u8);
+        rest /= 10;
+        if rest == 0 && place >= decimals {
+            break;
+        }
+    }
+    text.extend(is_negative.then_some(b'-'));
+    text.reverse();
+    String::from_utf8(text).unwrap_or_default()
+}
+
 /// Returns a count and its noun: `1 message`, `3 messages`, `2 retries`.
 pub fn count(number: u64, noun: &str) -> String {
     let (stem, end) = match noun.strip_suffix("ry") {
@@ -201,6 +228,17 @@ pub fn loss(spec: &LinkSpec) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_decimal_reads_like_the_rounded_float() {
+        let odd = [f64::NAN, f64::INFINITY, -0.0, -0.004, 0.05, 1e9, 100.0, -100.04];
+        for value in (-3_000..3_000).map(|n| f64::from(n) * 0.037).chain(odd) {
+            for decimals in 0..3_u8 {
+                let float = rounded(value, decimals.into()).to_string();
+                assert_eq!(decimal(value, decimals.into()), float);
+            }
+        }
+    }
 
     #[test]
     fn rounds_fractions() {

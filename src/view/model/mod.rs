@@ -66,7 +66,7 @@ pub struct ViewModel {
     pub caption: Caption,
     /// The exact sentence behind the caption, if details are shown.
     pub details: Option<Caption>,
-    /// The frames sent around this moment as exact protocol lines, oldest first.
+    /// The frames sent around this moment as exact protocol lines, oldest first; none if they are not shown.
     pub wire: Arc<Vec<WireLine>>,
     /// The playback bar: playing, time, scrubber, branches.
     pub playback: PlaybackView,

@@ -201,6 +201,11 @@ impl Player {
         model
     }
 
+    /// Says whether the next pictures need their wire view. At first they do.
+    pub const fn show_wire(&mut self, shown: bool) {
+        self.view.show_wire(shown);
+    }
+
     /// Returns the world at the current moment.
     pub fn world(&self) -> &World {
         self.playback.timeline().world()

@@ -54,6 +54,7 @@ fn pulse(pulse: &Pulse) -> Shape {
             ring.attr("class", "pulse")
         }
     };
+    let shape = shape.key(format!("pulse {}", pulse.event.0));
     shape.attr("stroke", pulse.tone.var()).fraction_attr("opacity", (1.0 - pulse.age) * 0.8)
 }
 

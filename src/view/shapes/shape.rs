@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use crate::view::Entity;
-use crate::view::base::format::{px, rounded};
+use crate::view::base::format::{decimal, rounded};
 use crate::view::model::{Anchor, Label, Pill, Point, Rect};
 
 /// An element of a drawing, with its children.
@@ -103,12 +103,12 @@ impl Shape {
 
     /// Adds a number as an attribute, to a tenth of a pixel.
     pub fn px_attr(self, name: &'static str, value: f64) -> Self {
-        self.attr(name, px(value).to_string())
+        self.attr(name, decimal(value, 1))
     }
 
     /// Adds a part between 0 and 1 as an attribute.
     pub fn fraction_attr(self, name: &'static str, value: f64) -> Self {
-        self.attr(name, rounded(value, 2).to_string())
+        self.attr(name, decimal(value, 2))
     }
 
     /// Sets the text.

@@ -9,7 +9,7 @@ use leptos::task::spawn_local;
 
 use crate::view::Prepared;
 
-use super::PlayerHandle;
+use super::{PlayerHandle, PlayerState};
 
 /// The pause between two slices of background work, in milliseconds, so that the page stays responsive.
 const PREPARE_EVERY_MS: u32 = 25;
@@ -18,13 +18,32 @@ const PREPARE_STEPS: u32 = 200;
 /// The longest time between two pictures that is played, in milliseconds. After a longer gap, the page was
 /// hidden.
 const LONGEST_GAP_MS: f64 = 100.0;
+/// The time between two updates of the console's output while something moves, in milliseconds. All of it
+/// is printed anew each time.
+const CONSOLE_EVERY_MS: f64 = 100.0;
 
 impl PlayerHandle {
+    /// Puts the wire view into the model for as long as the calling component lives.
+    pub(crate) fn watch_wire(self) {
+        Effect::new(move |_| {
+            self.state.update_value(|state| state.wire_views += 1);
+            untrack(|| self.refresh());
+            on_cleanup(move || {
+                self.state.try_update_value(|state| state.wire_views -= 1);
+            });
+        });
+    }
+
+    fn publish(self, state: &mut PlayerState) {
+        state.player.show_wire(state.wire_views > 0);
+        self.model.set(Arc::new(state.player.view_model()));
+    }
+
     /// Publishes the player's state, and starts the animation loop if there is something to play.
     pub(super) fn refresh(self) {
         let mut start = false;
         self.state.update_value(|state| {
-            self.model.set(Arc::new(state.player.view_model()));
+            self.publish(state);
             if state.player.is_active() && !state.looping {
                 state.looping = true;
                 state.last_ms = None;
@@ -62,16 +81,19 @@ impl PlayerHandle {
     /// Plays one picture of the animation.
     fn tick(self) {
         let now = window().performance().map_or(0.0, |clock| clock.now());
-        let mut more = false;
+        let (mut more, mut prints) = (false, false);
         self.state.try_update_value(|state| {
             let gap = state.last_ms.map_or(16.0, |last| now - last);
             state.last_ms = Some(now);
+            prints = now % CONSOLE_EVERY_MS < gap;
             state.player.tick(gap.clamp(0.0, LONGEST_GAP_MS));
             more = state.player.is_active();
             state.looping = more;
-            self.model.set(Arc::new(state.player.view_model()));
+            self.publish(state);
         });
-        self.console_version.update(|count| *count += 1);
+        if prints || !more {
+            self.console_version.update(|count| *count += 1);
+        }
         if more {
             request_animation_frame(move || self.tick());
         }

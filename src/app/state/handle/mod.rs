@@ -37,6 +37,8 @@ struct PlayerState {
     looping: bool,
     /// True while it works ahead because nothing moves.
     preparing: bool,
+    /// The number of wire views on the page.
+    wire_views: u32,
 }
 
 /// A handle to the player, for every component.
@@ -72,7 +74,7 @@ impl PlayerHandle {
         player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
         let model = RwSignal::new(Arc::new(player.view_model()));
         let (last_ms, looping, preparing) = (None, false, false);
-        let state = PlayerState { scene, player, last_ms, looping, preparing };
+        let state = PlayerState { scene, player, last_ms, looping, preparing, wire_views: 0 };
         Ok(Self {
             model,
             console_version: RwSignal::new(0),

@@ -31,44 +31,48 @@ impl Layer {
     }
 }
 
+/// Makes the children of an element show these shapes. Each call into the page is slow, so where the same
+/// things stay in the same order, which is nearly everywhere, the page is not even asked.
+fn reconcile(parent: &Element, drawn: &mut Vec<Drawn>, shapes: Vec<Shape>) {
+    if drawn.len() != shapes.len() || !drawn.iter().zip(&shapes).all(|(old, new)| old.shows(new)) {
+        *drawn = arrange(parent, std::mem::take(drawn), &shapes);
+    }
+    for (drawn, shape) in drawn.iter_mut().zip(shapes) {
+        drawn.update(shape);
+    }
+}
+
 /// Gives each shape the element that showed the same thing before, or a new one, in order. Elements that are
 /// no longer shown are removed first, so that the others need not be moved: moving takes the focus away.
-fn reconcile(parent: &Element, drawn: &mut Vec<Drawn>, shapes: Vec<Shape>) {
-    let mut before: Vec<Option<Drawn>> = std::mem::take(drawn).into_iter().map(Some).collect();
+fn arrange(parent: &Element, before: Vec<Drawn>, shapes: &[Shape]) -> Vec<Drawn> {
+    let mut before: Vec<Option<Drawn>> = before.into_iter().map(Some).collect();
     let mut next = 0;
-    let found: Vec<(Shape, Option<Drawn>)> = shapes
-        .into_iter()
-        .map(|shape| {
-            let same = |old: &Option<Drawn>| {
-                old.as_ref()
-                    .is_some_and(|old| old.shape.tag == shape.tag && old.shape.key == shape.key)
-            };
-            // Nearly always it is the next one; else all are searched.
-            let at = match before.get(next) {
-                Some(old) if same(old) => Some(next),
-                _ => before.iter().position(same),
-            };
-            let old = at.and_then(|at| {
-                next = at + 1;
-                before.get_mut(at).and_then(Option::take)
-            });
-            (shape, old)
-        })
-        .collect();
+    let find = |shape: &Shape| {
+        let same = |old: &Option<Drawn>| old.as_ref().is_some_and(|old| old.shows(shape));
+        // Nearly always it is the next one; else all are searched.
+        let at = match before.get(next) {
+            Some(old) if same(old) => next,
+            _ => before.iter().position(same)?,
+        };
+        next = at + 1;
+        before.get_mut(at)?.take()
+    };
+    let found: Vec<Option<Drawn>> = shapes.iter().map(find).collect();
     for gone in before.into_iter().flatten() {
         gone.element.remove();
     }
     let mut place = parent.first_child();
-    for (shape, old) in found {
-        let Some(now) = old.map_or_else(|| create(parent, &shape), Some) else { continue };
+    let put = |(shape, old): (&Shape, Option<Drawn>)| {
+        let now = old.or_else(|| create(parent, shape))?;
         let node: &Node = now.element.as_ref();
         if place.as_ref() == Some(node) {
             place = node.next_sibling();
         } else {
             let _ = parent.insert_before(node, place.as_ref());
         }
-        drawn.push(now.update(shape));
-    }
+        Some(now)
+    };
+    shapes.iter().zip(found).filter_map(put).collect()
 }
 
 /// Creates an element for a shape, in its parent's namespace and without attributes. Creation fails only for
@@ -82,8 +86,24 @@ fn create(parent: &Element, shape: &Shape) -> Option<Drawn> {
 }
 
 impl Drawn {
+    /// Returns whether it stands for the same thing as a shape.
+    fn shows(&self, shape: &Shape) -> bool {
+        self.shape.tag == shape.tag && self.shape.key == shape.key
+    }
+
     /// Updates the element to show a shape, by changing only the differences.
-    fn update(mut self, mut shape: Shape) -> Self {
+    fn update(&mut self, mut shape: Shape) {
+        if self.shape.attributes != shape.attributes {
+            self.update_attributes(&shape);
+        }
+        if self.shape.text != shape.text {
+            self.element.set_text_content(Some(&shape.text));
+        }
+        reconcile(&self.element, &mut self.children, std::mem::take(&mut shape.children));
+        self.shape = shape;
+    }
+
+    fn update_attributes(&self, shape: &Shape) {
         for (name, value) in &shape.attributes {
             let had = self.shape.attributes.iter().find(|(other, _)| other == name);
             if had.is_none_or(|(_, old)| old != value) {
@@ -95,12 +115,5 @@ impl Drawn {
                 let _ = self.element.remove_attribute(name);
             }
         }
-        if self.shape.text != shape.text {
-            self.element.set_text_content(Some(&shape.text));
-        }
-        let children = std::mem::take(&mut shape.children);
-        reconcile(&self.element, &mut self.children, children);
-        self.shape = shape;
-        self
     }
 }

@@ -46,6 +46,8 @@ pub(super) use until::CONDITION_LIMIT;
 
 /// The most operations of a console command that can begin at the same moment.
 const AT_ONCE: u32 = 8;
+/// The speed of the clock from which on a frame between two servers arrives within one picture.
+const FAST_CLOCK: f64 = 0.1;
 
 /// The playback's current activity.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -126,6 +128,14 @@ impl Playback {
 
     pub(super) const fn mode(&self) -> Mode {
         self.mode
+    }
+
+    /// Returns the number of the tenth of a second of screen time that the clock is in, while it runs too
+    /// fast to follow each step by eye.
+    pub(super) fn clock_slice(&self) -> Option<u64> {
+        let Pace::Clock { factor } = self.pace else { return None };
+        let is_fast = self.mode == Mode::Play && factor >= FAST_CLOCK;
+        is_fast.then(|| (self.timeline.world().now().0 as f64 / (factor * 1e8)) as u64)
     }
 
     /// Returns the shown frames in flight.

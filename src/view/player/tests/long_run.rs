@@ -1,12 +1,14 @@
 //! A run that is too long to be remembered: old moments are computed again, and look as they did.
 
+use std::sync::Arc;
+
 use super::*;
 use crate::kernel::{BranchId, EventId};
 use crate::view::player::timeline::Timeline;
-use crate::view::{LayoutHints, ViewModel};
+use crate::view::{LayoutHints, Pace, ViewModel};
 use crate::world::KEYFRAME_INTERVAL;
 use crate::world::faults::{BLACK_HOLE, CRASH};
-use crate::world::scenes::work_queue;
+use crate::world::scenes::{whole_picture, work_queue};
 
 /// So few positions between keyframes that a short run is a long one.
 const INTERVAL: u64 = 100;
@@ -101,6 +103,21 @@ fn undo_leads_back_to_a_forgotten_moment_of_another_branch() {
     jump(&mut player, PlayerCommand::Undo);
     assert_eq!(player.playback.timeline().branch(), BranchId(1));
     assert_eq!(jump(&mut player, PlayerCommand::Undo).status, before);
+}
+
+#[test]
+fn a_fast_clock_draws_the_stage_ten_times_a_second_and_exactly_when_it_stops() {
+    let mut player = Player::new(World::new(whole_picture()).unwrap());
+    player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));
+    player.dispatch(PlayerCommand::Play);
+    let mut stages = Vec::from_iter((0..100).map(|_| {
+        player.tick(10.0);
+        player.view_model().stage
+    }));
+    stages.dedup_by(|a, b| Arc::ptr_eq(a, b));
+    assert!((10..=11).contains(&stages.len()), "{}", stages.len());
+    player.dispatch(PlayerCommand::Pause);
+    assert!(!Arc::ptr_eq(&player.view_model().stage, stages.last().unwrap()));
 }
 
 #[test]

@@ -5,14 +5,24 @@ use std::sync::Arc;
 use crate::kernel::{BranchId, Time};
 use crate::view::LayoutHints;
 use crate::view::base::entity::Entity;
+use crate::view::base::traffic_class::Class;
 use crate::view::model::lesson::LessonView;
 use crate::view::model::{Caption, Diagram, Faults, Inspection, Stage, WireLine};
+
+/// The moment that a part of the picture shows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Moment {
+    /// This position.
+    Position(u64),
+    /// Some position within this slice of the running clock.
+    Slice(u64),
+}
 
 /// The inputs from which a part of the picture was drawn. Equal keys give equal parts.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Key {
     pub(super) branch: BranchId,
-    pub(super) position: u64,
+    pub(super) moment: Moment,
     /// Only set if the exact time matters.
     pub(super) now: Option<Time>,
     /// Only set if later events matter.
@@ -58,6 +68,7 @@ impl<T: Clone> Cached<T> {
 #[derive(Debug, Default)]
 pub(super) struct Cache {
     pub(super) stage: Cached<Arc<Stage>>,
+    pub(super) classes: Cached<Vec<(Class, bool)>>,
     pub(super) faults: Cached<Arc<Faults>>,
     pub(super) diagram: Cached<Arc<Diagram>>,
     pub(super) lesson: Cached<Option<Arc<LessonView>>>,

@@ -31,7 +31,7 @@ use crate::world::Topology;
 
 use super::playback::Playback;
 use super::timeline::Timeline;
-use cache::{Cache, Cached, Key};
+use cache::{Cache, Cached, Key, Moment};
 
 /// The number of lines in the wire view.
 const WIRE_LINES: usize = 40;
@@ -45,6 +45,8 @@ pub(super) struct ViewState {
     selection: Option<Entity>,
     hover: Option<Entity>,
     reduced_motion: bool,
+    /// True while the page does not show the wire view, so that it need not be drawn.
+    hides_wire: bool,
     /// A counter of changes of the view.
     version: u64,
     /// The buckets and object stores that are shown as plain streams.
@@ -54,6 +56,8 @@ pub(super) struct ViewState {
     slots: Slots,
     /// The number of rows shown of a long list in the inspector.
     rows: usize,
+    /// The slice of the clock that is drawn, while it runs too fast to follow each step.
+    slice: Option<u64>,
     cache: Cache,
 }
 
@@ -98,6 +102,10 @@ impl ViewState {
         self.reduced_motion = reduced;
     }
 
+    pub(super) const fn show_wire(&mut self, shown: bool) {
+        self.hides_wire = !shown;
+    }
+
     /// Doubles the length of the inspector's long lists.
     pub(super) fn show_more_rows(&mut self) {
         self.rows *= 2;
@@ -132,6 +140,7 @@ impl ViewState {
 
     /// Returns the picture of the current moment, without a notice.
     pub(super) fn view_model(&mut self, playback: &mut Playback) -> ViewModel {
+        self.slice = playback.clock_slice();
         let stage = self.stage(playback.timeline());
         let motion = self.motion(playback, &stage);
         let (timeline, lesson) = (playback.timeline(), playback.lesson());
@@ -151,13 +160,13 @@ impl ViewState {
             // The exact sentence is shown only where it differs from the story.
             details: details.filter(|exact| exact.text() != caption.text()),
             caption,
-            wire: self.wire(timeline),
+            wire: if self.hides_wire { Arc::default() } else { self.wire(timeline) },
             inspection: self.inspection(timeline),
             lesson: self.lesson_panel(playback),
             highlights: highlights.map(|one| one.view(world.position(), playing, over)),
             sliders: self.sliders(timeline, &stage),
             playback: playback.view(),
-            classes: classes(timeline),
+            classes: self.cache.classes.get(self.sliced_key(timeline), || classes(timeline)),
             inner: timeline.filter().inner(),
             faults: self.faults(timeline),
             selection: self.selection.clone(),
@@ -177,7 +186,7 @@ impl ViewState {
     fn key(&self, timeline: &Timeline) -> Key {
         Key {
             branch: timeline.branch(),
-            position: timeline.world().position(),
+            moment: Moment::Position(timeline.world().position()),
             now: None,
             end: 0,
             version: self.version + timeline.filter_version(),
@@ -187,8 +196,15 @@ impl ViewState {
         }
     }
 
-    fn stage(&mut self, timeline: &Timeline) -> Arc<Stage> {
+    /// Returns the key of a part that takes long to draw. While the clock runs fast, something happens in
+    /// every frame; such a part is then drawn once per slice, and only the moving things in between.
+    fn sliced_key(&self, timeline: &Timeline) -> Key {
         let key = self.key(timeline);
+        Key { moment: self.slice.map_or(key.moment, Moment::Slice), ..key }
+    }
+
+    fn stage(&mut self, timeline: &Timeline) -> Arc<Stage> {
+        let key = self.sliced_key(timeline);
         let (world, hints) = (timeline.world(), self.hints);
         let (selection, hover) = (self.selection.as_ref(), self.hover.as_ref());
         let (slots, plain) = (&mut self.slots, &self.plain);
@@ -201,7 +217,7 @@ impl ViewState {
     }
 
     fn faults(&mut self, timeline: &Timeline) -> Arc<Faults> {
-        let key = Key { hover: None, hints: None, ..self.key(timeline) };
+        let key = Key { hover: None, hints: None, ..self.sliced_key(timeline) };
         let (world, selection) = (timeline.world(), self.selection.as_ref());
         self.cache.faults.get(key, || Arc::new(faults::build(world, selection)))
     }
@@ -209,7 +225,10 @@ impl ViewState {
     fn diagram(&mut self, timeline: &Timeline) -> Arc<Diagram> {
         let world = timeline.world();
         let head = timeline.history().ahead_of(world.position());
-        let key = Key { now: Some(world.now()), end: head.position(), ..self.key(timeline) };
+        let key = match self.slice {
+            Some(_) => self.sliced_key(timeline),
+            None => Key { now: Some(world.now()), end: head.position(), ..self.key(timeline) },
+        };
         let (hints, folds) = (self.hints, &self.folds);
         let step_index = timeline.index();
         let (selection, hover) = (&self.selection, &self.hover);
@@ -278,7 +297,7 @@ impl ViewState {
 
     /// Returns the last shown frames as protocol lines.
     fn wire(&mut self, timeline: &Timeline) -> Arc<Vec<WireLine>> {
-        let key = Key { hints: None, ..self.key(timeline) };
+        let key = Key { hints: None, ..self.sliced_key(timeline) };
         let world = timeline.world();
         let this = timeline.hop().filter(|hop| hop.position == world.position());
         let step_index = timeline.index();
@@ -311,7 +330,7 @@ impl ViewState {
         let number = timeline.hop_number();
         // Ages change as time passes; a tenth of a second is precise enough.
         let tenth = Time(timeline.world().now().0 / 100_000_000);
-        let key = Key { now: Some(tenth), hover: None, hints: None, ..self.key(timeline) };
+        let key = Key { now: Some(tenth), hover: None, hints: None, ..self.sliced_key(timeline) };
         let world = timeline.world();
         let cache = &mut self.cache;
         let same = |known: &Option<(usize, Arc<Inspection>)>, entity: &Entity| {

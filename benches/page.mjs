@@ -1,0 +1,147 @@
+// Measures the built page in headless Chromium, with the scene `whole-picture`: the cost of a frame, the
+// memory after an hour, the speed of the engine and the size of the module. `cargo xtask bench --page` runs
+// it; $DIST names another build than dist/, and $PARTS some of size, frames and hour.
+//
+// Times are CPU time of the page's thread, and each frame lasts 1/60 s for the page, however long it really
+// takes. So every run does the same work, and other load on the machine matters little.
+
+import { readFileSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { deflateRawSync, gzipSync } from "node:zlib";
+import { launch, started } from "../tests/e2e/support/browser.mjs";
+import { DIST, startHost } from "../tests/e2e/support/host.mjs";
+
+const SCENE = "whole-picture";
+/** The frames before a measurement, in which the browser compiles the hot code, and those of one. */
+const [WARM_UP, FRAMES] = [180, 420];
+/** The steps of the engine in an hour of the scene. */
+const HOUR = 1_275_000;
+
+/** Runs in the page before its own scripts: sets its clock by frames, and finds the module's memory. */
+function instrument() {
+  const bench = (globalThis.bench = { frames: 0, last: Date.now() });
+  const request = requestAnimationFrame.bind(globalThis);
+  let stamp;
+  globalThis.requestAnimationFrame = (callback) =>
+    request((now) => {
+      if (now !== stamp) bench.frames += 1;
+      [stamp, bench.last] = [now, Date.now()];
+      callback(performance.now());
+    });
+  performance.now = () => (bench.frames * 1000) / 60;
+  const instantiate = WebAssembly.instantiateStreaming;
+  WebAssembly.instantiateStreaming = async (...args) => {
+    const result = await instantiate(...args);
+    bench.memory = result.instance.exports.memory;
+    return result;
+  };
+}
+
+/** Opens the page. `metrics` returns Chromium's counters, and the number of frames that the page drew. */
+async function open(query, session) {
+  const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
+  await context.addInitScript(instrument);
+  if (session) {
+    const save = (text) => localStorage.setItem("windtunnel.session", text);
+    await context.addInitScript(save, JSON.stringify(session));
+  }
+  const page = await context.newPage();
+  page.setDefaultTimeout(600_000);
+  page.on("pageerror", (error) => {
+    throw error;
+  });
+  const devtools = await context.newCDPSession(page);
+  await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
+  await page.goto(host.url + query);
+  await started(page);
+  async function metrics() {
+    const [{ metrics }, frames] = await Promise.all([
+      devtools.send("Performance.getMetrics"),
+      page.evaluate(() => bench.frames),
+    ]);
+    return { frames, ...Object.fromEntries(metrics.map(({ name, value }) => [name, value])) };
+  }
+  return { page, metrics, close: () => context.close() };
+}
+
+const until = (page, condition, value) => page.waitForFunction(condition, value, { polling: 250 });
+/** Waits until the page asks for no more frames. */
+const rest = (page) => until(page, () => Date.now() - bench.last > 2000);
+
+async function play(page, pace) {
+  if (pace) await page.getByTestId("pace").selectOption(pace);
+  await page.getByTestId("play").click();
+}
+
+/** Prints the milliseconds per frame of a page that plays. */
+async function measureFrames(what, { page, metrics }) {
+  async function after(count) {
+    const end = (await metrics()).frames + count;
+    await until(page, (end) => bench.frames >= end || Date.now() - bench.last > 5000, end);
+    const now = await metrics();
+    if (now.frames < end) throw new Error(`the page stopped playing: ${what}`);
+    return now;
+  }
+  const [first, last] = [await after(WARM_UP), await after(FRAMES)];
+  const ms = (name) => ((last[name] - first[name]) * 1000) / (last.frames - first.frames);
+  const [script, style, layout] = ["ScriptDuration", "RecalcStyleDuration", "LayoutDuration"].map(ms);
+  const parts = `script ${script.toFixed(1)}, style ${style.toFixed(1)}, layout ${layout.toFixed(1)}`;
+  const all = `with painting and all else ${ms("TaskDuration").toFixed(1)}`;
+  console.log(`a frame ${what}: ${(script + style + layout).toFixed(1)} ms (${parts}; ${all})`);
+}
+
+function size() {
+  const module = readFileSync(join(DIST, readdirSync(DIST).find((name) => name.endsWith(".wasm"))));
+  const [raw, packed] = [module, gzipSync(module)].map((bytes) => (bytes.length / 1e6).toFixed(2));
+  console.log(`the module: ${raw} MB, ${packed} MB with gzip`);
+}
+
+async function frames() {
+  for (const [what, pace, tab] of [
+    ["at the default speed"],
+    ["at clock 1x", "clock-1"],
+    ["at clock 1x, with the sequence diagram", "clock-1", "Sequence"],
+  ]) {
+    const opened = await open(`?scene=${SCENE}`);
+    // A page without that tab always shows the diagram.
+    for (const one of tab ? await opened.page.getByRole("tab", { name: tab }).all() : []) await one.click();
+    await play(opened.page, pace);
+    await measureFrames(what, opened);
+    await opened.close();
+  }
+}
+
+/** Restores a saved session of an hour: that takes the same steps as playing it, and keeps the same. */
+async function hour() {
+  const body = deflateRawSync(JSON.stringify({ s: SCENE, p: HOUR, d: "" })).toString("base64url");
+  const opened = await open("?resume=1", { link: `3.${body}`, position: HOUR, panels: {} });
+  const { page, metrics } = opened;
+  async function memory(when) {
+    const bytes = (await page.evaluate(() => bench.memory.buffer.byteLength)) + (await metrics()).JSHeapTotalSize;
+    console.log(`memory ${when}: ${Math.round(bytes / 1e6)} MB`);
+  }
+  await rest(page);
+  const speed = Math.round(HOUR / (await metrics()).ScriptDuration / 1000);
+  const clock = (await page.getByTestId("clock").innerText()).replace(/\s/g, "");
+  console.log(`the engine, with history and hops: ${speed},000 steps/s, up to ${clock}`);
+  await memory("after an hour");
+  await play(page, "clock-1");
+  await measureFrames("at clock 1x, after an hour", opened);
+  await page.getByTestId("play").click();
+  await rest(page);
+  const before = await metrics();
+  await page.getByTestId("scrub").click();
+  await rest(page);
+  const seconds = (await metrics()).ScriptDuration - before.ScriptDuration;
+  console.log(`going back by half an hour: ${seconds.toFixed(1)} s`);
+  await memory("after that");
+  await opened.close();
+}
+
+const PARTS = { size, frames, hour };
+const [host, browser] = await Promise.all([startHost(), launch()]);
+try {
+  for (const part of process.env.PARTS?.split(",") ?? Object.keys(PARTS)) await PARTS[part]();
+} finally {
+  await Promise.all([browser.close(), host.stop()]);
+}
