@@ -6,10 +6,11 @@
 //! ever flows back into the engine.
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
-//! `events`, `layout`, `actions`, `caption`, `stage`, `diagram`, `inspect`, `lesson_panel`, `player`.
+//! `camera`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`, `inspect`, `lesson_panel`, `player`.
 
 pub mod actions;
 pub mod base;
+pub mod camera;
 pub mod caption;
 pub mod diagram;
 pub mod events;

@@ -69,7 +69,7 @@ impl<'a> ConsumerView<'a> {
         self.config().is_some_and(|config| config.direct)
     }
 
-    /// Returns the mirror or the stream with sources that it serves, in words: "mirror COPY of eu".
+    /// Returns the mirror or the stream with sources that it serves, in words: "mirror COPY in eu".
     pub fn serves(&self) -> Option<String> {
         let metadata = &self.config().filter(|config| config.sourcing)?.metadata;
         let of = |kind: &str, what: &str| metadata.get(&format!("_nats.{kind}.{what}"));
@@ -78,7 +78,7 @@ impl<'a> ConsumerView<'a> {
             None => ("src", ""),
         };
         let stream = of(kind, "stream")?;
-        let domain = of(kind, "domain").map(|domain| format!(" of {domain}"));
+        let domain = of(kind, "domain").map(|domain| format!(" in {domain}"));
         Some(format!("{word}{stream}{}", domain.unwrap_or_default()))
     }
 

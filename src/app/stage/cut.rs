@@ -8,35 +8,19 @@ use crate::view::model::{Point, Stage as Picture};
 use crate::world::Input;
 use crate::world::faults::partition;
 
+use super::zoom::Zoom;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
 
 /// The line that is being drawn, if there is one.
 pub(super) type Line = RwSignal<Option<(Point, Point)>>;
 
-/// Returns the place of the pointer on the stage.
-pub(super) fn place(event: &web_sys::MouseEvent, picture: &Picture) -> Option<Point> {
-    let stage = event.current_target()?.dyn_into::<web_sys::Element>().ok()?;
-    let shown = stage.get_bounding_client_rect();
-    let scale = |whole: f64, shown: f64| if shown > 0.0 { whole / shown } else { 1.0 };
-    let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
-    Some(Point::new(
-        (x - shown.x()) * scale(picture.view.w, shown.width()),
-        (y - shown.y()) * scale(picture.view.h, shown.height()),
-    ))
-}
-
 /// Begins a line where the pointer is pressed, if a cut is to be drawn.
-pub(super) fn begin(
-    event: &web_sys::PointerEvent,
-    overlays: Overlays,
-    line: Line,
-    picture: &Picture,
-) {
+pub(super) fn begin(event: &web_sys::PointerEvent, overlays: Overlays, line: Line, zoom: Zoom) {
     if !overlays.cutting.get_untracked() {
         return;
     }
-    if let Some(at) = place(event, picture) {
+    if let Some(at) = zoom.place(event) {
         line.set(Some((at, at)));
         event.prevent_default();
         let stage = event.current_target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
@@ -46,8 +30,8 @@ pub(super) fn begin(
 }
 
 /// Extends the line to the pointer.
-pub(super) fn on_move(event: &web_sys::PointerEvent, line: Line, picture: &Picture) {
-    if let (Some((from, _)), Some(at)) = (line.get_untracked(), place(event, picture)) {
+pub(super) fn on_move(event: &web_sys::PointerEvent, line: Line, zoom: Zoom) {
+    if let (Some((from, _)), Some(at)) = (line.get_untracked(), zoom.place(event)) {
         line.set(Some((from, at)));
     }
 }

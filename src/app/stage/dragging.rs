@@ -5,9 +5,10 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use crate::view::Entity;
-use crate::view::model::{Point, Stage as Picture};
+use crate::view::model::Point;
 
-use super::cut::{Line, place};
+use super::cut::Line;
+use super::zoom::Zoom;
 use crate::app::browser::dom::entity_of;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
@@ -23,12 +24,12 @@ pub(super) fn begin(
     event: &web_sys::PointerEvent,
     found: Option<Entity>,
     pressed: Pressed,
-    picture: &Picture,
+    zoom: Zoom,
 ) {
     let found = found.map(stream_of).filter(|entity| {
         matches!(entity, Entity::Stream { .. } | Entity::Link(..)) && event.button() == 0
     });
-    pressed.set_value(found.zip(place(event, picture)));
+    pressed.set_value(found.zip(zoom.place(event)));
 }
 
 /// Returns the stream of a message; any other thing is itself.
@@ -46,13 +47,13 @@ pub(super) fn on_move(
     pressed: Pressed,
     line: Line,
     dragged: StoredValue<bool>,
-    picture: &Picture,
+    zoom: Zoom,
 ) {
     // The button may have been released elsewhere.
     let held = pressed.get_value().filter(|_| event.buttons() != 0);
     let Some((entity, from)) = held else { return pressed.set_value(None) };
-    let Some(at) = place(event, picture) else { return };
-    let is_far = (at.x - from.x).abs() + (at.y - from.y).abs() > LEAST;
+    let Some(at) = zoom.place(event) else { return };
+    let is_far = ((at.x - from.x).abs() + (at.y - from.y).abs()) * zoom.factor() > LEAST;
     if !is_far && line.get_untracked().is_none() {
         return;
     }

@@ -8,14 +8,16 @@ mod cut;
 mod dragging;
 mod dropping;
 mod focus;
+mod gestures;
 pub(crate) mod live_region;
 
 pub(crate) mod play_area;
+mod zoom;
 
 use leptos::prelude::*;
 
 use crate::view::base::format::px;
-use crate::view::model::{Rect, Stage as Picture};
+use crate::view::model::{Point, Rect, Stage as Picture};
 use crate::view::shapes::{background, motion, topology, view_box};
 use crate::view::{Entity, PlayerCommand};
 
@@ -26,6 +28,8 @@ use super::state::handle::PlayerHandle;
 use super::state::overlays::Overlays;
 use super::widgets::svg::Drawing;
 use dropping::Dropping;
+use gestures::Gestures;
+use zoom::{Zoom, ZoomControls};
 
 /// The stage.
 #[component]
@@ -38,6 +42,8 @@ pub(crate) fn Stage(
     let dropping = files.then(|| Dropping::watch(player));
     let over = move || dropping.map_or_else(String::new, |dropping| dropping.over.get());
     let picture = Memo::new(move |_| player.model.read().stage.clone());
+    let zoom = Zoom::new(player, picture);
+    let gestures = Gestures::new(zoom);
     // The only part of the stage that Tab reaches; arrow keys lead to the others.
     let here = RwSignal::new(String::new());
     let overlays = expect_context::<Overlays>();
@@ -63,15 +69,21 @@ pub(crate) fn Stage(
     let open_menu = move |event: &web_sys::MouseEvent| {
         overlays.menu.set(Some((f64::from(event.client_x()), f64::from(event.client_y()))));
     };
+    let run = move |command: PlayerCommand| {
+        let folded = if let PlayerCommand::Fold(cluster) = command { Some(cluster) } else { None };
+        player.dispatch(command);
+        // The cluster has another place now.
+        folded.into_iter().for_each(|cluster| zoom.show_cluster(cluster));
+    };
     let on_click = move |event: web_sys::MouseEvent| {
         if cut.get_value() || overlays.cutting.get_untracked() {
             return cut.set_value(false);
         }
         if let Some(command) = press(&event) {
-            return player.dispatch(command);
+            return run(command);
         }
         if closest(&event, "[data-vacant]").is_some() {
-            let at = picture.with_untracked(|picture| cluster_at(&event, picture));
+            let at = picture.with_untracked(|picture| cluster_at(zoom.place(&event)?, picture));
             let place = at.unwrap_or(Entity::Cluster(0));
             let create = player.menu_actions(&place).into_iter().next();
             return create
@@ -103,7 +115,7 @@ pub(crate) fn Stage(
     let on_key = move |event: web_sys::KeyboardEvent| match event.key().as_str() {
         "Enter" | " " => {
             if let Some(command) = press(&event) {
-                player.dispatch(command);
+                run(command);
             } else if let Some((entity, _)) = hit(&event) {
                 player.select(Some(entity));
             } else {
@@ -121,7 +133,7 @@ pub(crate) fn Stage(
                 event.stop_propagation();
             }
         }
-        key @ ("ArrowLeft" | "ArrowRight" | "ArrowUp" | "ArrowDown") => {
+        key @ ("ArrowLeft" | "ArrowRight" | "ArrowUp" | "ArrowDown") if !event.shift_key() => {
             let Some((_, element)) = hit(&event) else { return };
             if let Some(id) = focus::neighbour(&element, key) {
                 here.set(id.clone());
@@ -132,31 +144,43 @@ pub(crate) fn Stage(
         }
         _ => {}
     };
-    view! {
+    let drawing = view! {
         <svg
             class="stage__svg"
+            node_ref=zoom.svg
             class:dropping=move || dropping.is_some_and(|dropping| dropping.files.get())
+            class:pannable=move || !zoom.viewport.read().shows_all()
             role="group"
             aria-label="Play area"
-            viewBox=move || picture.with(|picture| view_box(picture.view))
+            viewBox=move || view_box(zoom.viewport.read().window)
             class:cutting=move || overlays.cutting.get()
             on:click=on_click
             on:contextmenu=on_menu
+            on:wheel=move |event| gestures.on_wheel(&event)
             on:pointerdown=move |event| {
                 cut.set_value(false);
-                picture.with_untracked(|picture| {
-                    cut::begin(&event, overlays, line, picture);
-                    let found = hit(&event).filter(|_| files && !overlays.cutting.get_untracked());
-                    dragging::begin(&event, found.map(|(entity, _)| entity), pressed, picture);
-                });
+                if closest(&event, ".stage__tuner").is_some() {
+                    return;
+                }
+                // A second finger turns whatever the first one began into a pinch.
+                if gestures.on_down(&event) > 1 {
+                    pressed.set_value(None);
+                    return line.set(None);
+                }
+                cut::begin(&event, overlays, line, zoom);
+                let found = hit(&event).filter(|_| files && !overlays.cutting.get_untracked());
+                dragging::begin(&event, found.map(|(entity, _)| entity), pressed, zoom);
             }
             on:pointermove=move |event| {
-                // Not `with`: a drag changes the world, and with it the picture.
-                let picture = picture.get_untracked();
-                cut::on_move(&event, line, &picture);
-                dragging::on_move(player, &event, pressed, line, cut, &picture);
+                let is_taken = line.get_untracked().is_some() || pressed.with_value(Option::is_some);
+                if gestures.on_move(&event, is_taken) {
+                    return cut.set_value(true);
+                }
+                cut::on_move(&event, line, zoom);
+                dragging::on_move(player, &event, pressed, line, cut, zoom);
             }
             on:pointerup=move |event| {
+                gestures.on_up(&event);
                 let copied = pressed.get_value();
                 pressed.set_value(None);
                 if line.get_untracked().is_some() {
@@ -169,7 +193,8 @@ pub(crate) fn Stage(
                     cut::end(player, overlays, line, &picture);
                 }
             }
-            on:pointercancel=move |_| {
+            on:pointercancel=move |event| {
+                gestures.on_up(&event);
                 pressed.set_value(None);
                 line.set(None);
             }
@@ -177,8 +202,15 @@ pub(crate) fn Stage(
             on:pointerover=move |event| {
                 player.dispatch(PlayerCommand::Hover(hit(&event).map(|(entity, _)| entity)));
             }
-            on:pointerleave=move |_| player.dispatch(PlayerCommand::Hover(None))
+            on:pointerleave=move |event| {
+                gestures.on_up(&event);
+                player.dispatch(PlayerCommand::Hover(None));
+            }
             on:focusin=move |event| {
+                // Only the keyboard's focus moves the picture: what is clicked stays under the pointer.
+                if let Some(part) = closest(&event, ":focus-visible") {
+                    owner(&part).iter().for_each(|thing| zoom.show_thing(thing));
+                }
                 if let Some((entity, element)) = hit(&event) {
                     here.set(element.get_attribute("data-entity").unwrap_or_default());
                     player.dispatch(PlayerCommand::Hover(Some(entity)));
@@ -187,24 +219,44 @@ pub(crate) fn Stage(
             on:focusout=move |_| player.dispatch(PlayerCommand::Hover(None))
         >
             <Drawing shapes=background/>
-            <Drawing shapes=move || picture.with(|picture| topology(picture, &here.read(), &over()))/>
-            {move || {
-                let (a, b) = line.get()?;
-                let d = format!("M{} {}L{} {}", px(a.x), px(a.y), px(b.x), px(b.y));
-                let copies = pressed.with_value(Option::is_some);
-                Some(view! { <path class="stage__cut" class:copy=copies d=d></path> })
-            }}
-            <g aria-hidden="true">
-                <Drawing class="motion" shapes=move || player.model.with(|model| motion(&model.motion))/>
+            <g
+                class="stage__picture"
+                class:glides=move || zoom.glides.get() && !player.reduced_motion.get()
+                style:transform=move || zoom.transform()
+            >
+                <Drawing shapes=move || picture.with(|picture| topology(picture, &here.read(), &over()))/>
+                {move || {
+                    let (a, b) = line.get()?;
+                    let d = format!("M{} {}L{} {}", px(a.x), px(a.y), px(b.x), px(b.y));
+                    let copies = pressed.with_value(Option::is_some);
+                    Some(view! { <path class="stage__cut" class:copy=copies d=d></path> })
+                }}
+                <g aria-hidden="true">
+                    <Drawing class="motion" shapes=move || player.model.with(|model| motion(&model.motion))/>
+                </g>
+                <StageLinkSliders/>
             </g>
-            <StageLinkSliders/>
         </svg>
-    }.into_any()
+    }
+    .into_any();
+    view! {
+        <div class="stage__window" tabindex="-1" on:keydown=move |event| gestures.on_key(&event)>
+            {drawing}
+            <ZoomControls zoom=zoom/>
+        </div>
+    }
+    .into_any()
 }
 
-/// Returns the cluster in which the pointer is.
-fn cluster_at(event: &web_sys::MouseEvent, picture: &Picture) -> Option<Entity> {
-    let at = cut::place(event, picture)?;
+/// Returns the thing to which an element with the focus belongs.
+fn owner(part: &web_sys::Element) -> Option<Entity> {
+    let owner = part.closest("[data-entity],[data-fold]").ok()??;
+    entity_of(&owner)
+        .or_else(|| Some(Entity::Cluster(owner.get_attribute("data-fold")?.parse().ok()?)))
+}
+
+/// Returns the cluster at a point.
+fn cluster_at(at: Point, picture: &Picture) -> Option<Entity> {
     let here = Rect::new(at.x, at.y, 0.0, 0.0);
     picture.clusters.iter().find(|cluster| cluster.rect.contains(&here)).map(|c| c.entity.clone())
 }

@@ -9,14 +9,8 @@ use crate::view::{LayoutHints, PlayerCommand};
 
 use super::handle::PlayerHandle;
 
-/// The size that a cluster needs in a lesson or a talk; on a larger stage, everything is drawn larger.
-const LESSON: (f64, f64) = (640.0, 440.0);
-/// The same for the sandbox, where there is more to show.
-const SANDBOX: (f64, f64) = (800.0, 520.0);
-/// The largest factor.
-const LARGEST: f64 = 1.45;
-/// The factors in a talk, on a screen of 1920 by 1080. The least makes the smallest text 18 px high.
-const TALK: (f64, f64) = (1.65, 2.6);
+/// The factor in a talk on a screen of 1920 by 1080, which makes the smallest text 18 px high.
+const TALK: f64 = 1.65;
 
 /// Gives the player the size of stage and diagram, now and whenever it changes.
 pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<Div>) {
@@ -41,23 +35,17 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
             hints.diagram_width = f64::from(diagram.client_width());
             hints.diagram_height = f64::from(diagram.client_height());
         }
-        let zoom = zoom(player, hints);
+        let zoom = zoom(player);
         hints.width /= zoom;
         hints.height /= zoom;
-        // In lessons, only the stage is larger.
-        if player.presenting.get_untracked() || untrack(|| clusters(player)).is_none() {
-            hints.diagram_width /= zoom;
-            hints.diagram_height /= zoom;
-        }
+        hints.diagram_width /= zoom;
+        hints.diagram_height /= zoom;
         if last_hints.get_value() != Some(hints) {
             last_hints.set_value(Some(hints));
             player.dispatch(PlayerCommand::SetHints(hints));
         }
     };
-    // Another world may need another size.
-    let clusters = Memo::new(move |_| clusters(player));
     Effect::new(move |_| {
-        clusters.get();
         player.presenting.track();
         player.drawer_tab.track();
         request_animation_frame(measure);
@@ -68,26 +56,14 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
     }
 }
 
-/// Returns the number of clusters in a lesson; none in the sandbox.
-fn clusters(player: PlayerHandle) -> Option<usize> {
-    let model = player.model.read();
-    model.lesson.as_ref().map(|_| model.stage.clusters.len())
-}
-
-/// Returns the factor by which the stage is drawn larger than usual. Lessons have few things to show, and
-/// should be readable from the other side of a table; talks from the last row.
-fn zoom(player: PlayerHandle, room: LayoutHints) -> f64 {
-    let talk = player.presenting.get_untracked();
-    let lesson = untrack(|| clusters(player));
-    let clusters = player.model.with_untracked(|model| model.stage.clusters.len());
-    let (across, down) = if clusters > 2 { (2.0, 2.0) } else { (clusters.max(1) as f64, 1.0) };
-    let (width, height) = if talk || lesson.is_some() { LESSON } else { SANDBOX };
-    let fits = (room.width / (width * across)).min(room.height / (height * down));
-    if !talk {
-        return fits.clamp(1.0, LARGEST);
+/// Returns the factor by which stage and diagram are drawn larger than usual: a talk should be readable from
+/// the last row.
+fn zoom(player: PlayerHandle) -> f64 {
+    if !player.presenting.get_untracked() {
+        return 1.0;
     }
     let size = |size: Result<JsValue, JsValue>| size.ok().and_then(|size| size.as_f64());
     let (wide, high) = (size(window().inner_width()), size(window().inner_height()));
     let screen = (wide.unwrap_or(1920.0) / 1920.0).min(high.unwrap_or(1080.0) / 1080.0);
-    fits.clamp(TALK.0 * screen, TALK.1 * screen).max(1.0)
+    (TALK * screen).max(1.0)
 }

@@ -42,6 +42,18 @@ pub struct PendingView {
 }
 
 impl Consumer {
+    /// Returns the sequences that were delivered more than once and are not acknowledged, each with the number
+    /// of its deliveries. Those given up after `max_deliver` are among them.
+    pub fn redelivered(&self) -> impl Iterator<Item = (u64, u64)> {
+        let again =
+            self.lead.as_ref().map_or(self.record.redelivered(), |lead| lead.acks().redelivered());
+        let most = u64::try_from(self.settings.config.max_deliver).ok().filter(|most| *most > 0);
+        again
+            .iter()
+            .map(move |(sseq, times)| (*sseq, (times + 1).min(most.unwrap_or(u64::MAX))))
+            .filter(|(_, times)| *times > 1)
+    }
+
     /// Returns the subjects that the leader subscribes to, for an account and, perhaps, a domain.
     pub fn subscriptions(&self, account: &str, domain: Option<&str>) -> Vec<Subject> {
         let Settings { stream, name, config, .. } = &self.settings;

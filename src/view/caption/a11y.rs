@@ -36,7 +36,6 @@ pub fn summary(names: Names<'_>, stage: &Stage) -> String {
     if !streams.is_empty() {
         text.push_str(&format!(" Streams: {}.", list(&streams)));
     }
-    // In a cluster that is folded, cards have no names to show.
     let apps: Vec<String> = stage.apps.iter().map(|app| names.name(app.process)).collect();
     if !apps.is_empty() {
         text.push_str(&format!(" Apps: {}.", list(&apps)));

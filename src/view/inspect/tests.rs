@@ -173,7 +173,7 @@ fn a_consumer_is_seen_on_its_tape_and_in_its_inspection() {
     assert_eq!(model.motion.rings.len(), 1);
     let ring = &model.motion.rings[0];
     assert_eq!(ring.rect, tape.cells[1].rect);
-    assert!(ring.left > 0.9 && !ring.queued && ring.deliveries == 1, "{ring:?}");
+    assert!(ring.left > 0.9 && !ring.queued, "{ring:?}");
     let inspection = model.inspection.unwrap();
     let stats: Vec<&str> = inspection.stats.iter().map(|stat| stat.value.as_str()).collect();
     assert_eq!(stats, ["1", "1", "0", "0"]);
@@ -192,7 +192,8 @@ fn an_ack_wait_that_runs_is_something_to_come() {
     }
     assert!(player.view_model().playback.hops > before, "the ack wait ends by itself");
     let ring = player.view_model().motion.rings[0].clone();
-    assert!(ring.queued || ring.deliveries > 1, "{ring:?}");
+    let again = player.view_model().stage.tapes[0].cells[0].note.is_some();
+    assert!(ring.queued || again, "{ring:?}");
 }
 
 #[test]

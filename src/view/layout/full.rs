@@ -1,202 +1,215 @@
-//! Clusters drawn in full: servers in a ring or a row, tapes below them, apps above the panel.
+//! Clusters drawn in full: servers in a ring or a row, tapes below them, apps above the panel. A panel fills
+//! the room there is, and grows beyond it if its streams need more.
 
-use std::sync::Arc;
-
-use super::slots::{ClusterSlots, Side, rows_of};
+use super::slots::{ClusterSlots, Side};
 use super::{ClusterLayout, EDGE, Point, Rect, SMALL, in_order, order, pad};
+use crate::view::model::TextStyle;
 
 /// The height of an app's pill, and of one that shows only its name.
 const PILL: f64 = 44.0;
 const LOW_PILL: f64 = 30.0;
-/// The distance from the apps to their panel.
-const STRIP: f64 = 18.0;
+/// The distance between two pills, and from the lowest ones to their panel.
+const PILLS_APART: f64 = 8.0;
+const STRIP: f64 = 14.0;
 /// The height of a tape.
 pub(crate) const TAPE: f64 = 26.0;
-/// The room above a tape for its name.
-const TAPE_HEAD: f64 = 18.0;
-/// The distance from one tape to the next: with room below each for its consumers, with just enough of it,
-/// and with the name beside the tape instead of above it.
-const PITCH: f64 = 68.0;
-const CLOSE: f64 = 60.0;
-const DENSE: f64 = 42.0;
-/// The least height that servers in a row need, with crown and bars.
-const SERVERS: f64 = 90.0;
+/// The room above a tape for its name, and below it for its consumers.
+const TAPE_HEAD: f64 = 19.0;
+const TAPE_FOOT: f64 = 23.0;
+/// The distance from one tape to the next.
+const PITCH: f64 = TAPE_HEAD + TAPE + TAPE_FOOT;
+/// The height of a row of a card, and the space above the first and below the last.
+pub(crate) const CARD_ROW: f64 = 17.0;
+pub(crate) const CARD_PAD: f64 = 4.0;
+/// The least and the highest number of rows below each other on a card.
+const CARD_ROWS: (usize, usize) = (3, 15);
+/// The least width of a card with two columns.
+pub(crate) const TWO_COLUMNS: f64 = 540.0;
+/// The least width of a column of streams, and the space between two.
+const COLUMN: f64 = 340.0;
+const GUTTER: f64 = 28.0;
+/// The space at the left and right of the streams.
+const INNER: f64 = 18.0;
+/// The height that servers need with crown and bars: in a row, and in a ring.
+const SERVERS: f64 = 80.0;
+const RING: f64 = 130.0;
 /// The height of a panel's first line.
-const HEAD: f64 = 34.0;
+const HEAD: f64 = 30.0;
 /// The least height of a stage that has room for more apps.
 const ROOMY: f64 = 430.0;
-/// The number of tapes of a single cluster that are drawn even if the view box has to grow for them.
-const AT_LEAST: usize = 3;
-/// The same number for the only full cluster among summaries.
-const MOST: usize = 8;
-/// The least useful size of a panel; below it the view box grows instead.
-const MIN_PANEL: (f64, f64) = (212.0, 188.0);
+/// The least width of a panel.
+const NARROWEST: f64 = 212.0;
+/// The distance between two rows of panels.
+const ROWS_APART: f64 = 14.0;
 
-/// Places clusters beside and below each other. `alone` is true if there is only one cluster.
-pub(super) fn grid(clusters: &[&ClusterSlots], area: Rect, alone: bool) -> Vec<ClusterLayout> {
+/// Places clusters beside and below each other, each with at most this many columns of streams.
+pub(super) fn grid(
+    clusters: &[&ClusterSlots],
+    area: Rect,
+    stream_columns: usize,
+) -> Vec<ClusterLayout> {
     let Rect { w, h, .. } = area;
     let count = clusters.len().max(1);
-    let columns = columns(count, w, h);
+    let columns = columns(count, w);
     let rows = count.div_ceil(columns);
-    let pad = pad(w);
-    // The only full cluster among summaries should show all its streams, so its apps take less room.
-    let chosen = !alone && count == 1;
-    let pill = if chosen || w < SMALL.0 && h < SMALL.1 { LOW_PILL } else { PILL };
-    // Between panels there must be room for a latency pill.
-    let gap = match w < 700.0 {
-        true => 16.0,
-        false if columns > 2 => 56.0,
-        false => 72.0,
-    };
-    let cell_w = ((w - 2.0 * pad - gap * (columns - 1) as f64) / columns as f64).max(MIN_PANEL.0);
+    let (pad, gap) = (pad(w), gap(w, columns));
+    let pill = if w < SMALL.0 && h < SMALL.1 { LOW_PILL } else { PILL };
+    let cell_w = ((w - 2.0 * pad - gap * (columns - 1) as f64) / columns as f64).max(NARROWEST);
+    let row_h = (h - 2.0 * EDGE - ROWS_APART * (rows - 1) as f64) / rows as f64;
     let mut y = area.y + EDGE;
     let mut placed = Vec::new();
     for members in order(clusters, columns).chunks(columns) {
-        let places: Vec<&ClusterSlots> =
-            members.iter().filter_map(|n| clusters.get(*n)).copied().collect();
+        let places: Vec<(&ClusterSlots, Streams)> = members
+            .iter()
+            .filter_map(|n| clusters.get(*n))
+            .map(|cluster| (*cluster, Streams::new(cluster, cell_w - 2.0 * INNER, stream_columns)))
+            .collect();
+        let pill_rows = places.iter().map(|(c, _)| pill_rows(c, cell_w)).max().unwrap_or(1);
+        let strip = pill_rows as f64 * (pill + PILLS_APART) - PILLS_APART + STRIP;
+        let streams = places.iter().map(|(_, streams)| streams.height).fold(PITCH, f64::max);
+        let panel_h = (row_h - strip).max(HEAD + SERVERS + streams);
         // If there is room, a second row of apps takes only the uppermost part of the panel, which is empty,
         // so no server and no tape moves.
-        let spare = if alone && h >= ROOMY { 2_usize } else { 1 };
-        let pill_rows = places.iter().map(|c| pill_rows(c, cell_w)).max().unwrap_or(1);
-        let strip = pill_rows as f64 * (pill + 8.0) - 8.0 + STRIP;
-        let kept = spare.saturating_sub(pill_rows) as f64 * (pill + 8.0);
-        let least = match places.as_slice() {
-            [one] if count == 1 => {
-                let tapes = match chosen {
-                    true => one.streams.len().min(MOST),
-                    false => one.rows_wanted().min(AT_LEAST),
-                };
-                let tapes = tapes as f64 * DENSE;
-                (HEAD + SERVERS + tapes + 12.0).max(MIN_PANEL.1)
-            }
-            _ => MIN_PANEL.1,
+        let kept = match count == 1 && h >= ROOMY && pill_rows < 2 {
+            true => (pill + PILLS_APART).min(panel_h - HEAD - SERVERS - streams),
+            false => 0.0,
         };
-        let row_h = (h - 2.0 * EDGE - 14.0 * (rows - 1) as f64) / rows as f64;
-        let panel_h = (row_h - strip).max(least + kept);
+        // There is room for a few streams whether they exist or not, so that a new one moves nothing.
+        let inner = panel_h - kept - HEAD;
+        let streams = streams.max(((inner - RING) / PITCH).floor().min(3.0) * PITCH);
         // A row that is not full is centred.
         let missing = (columns - members.len()) as f64;
         let indent = area.x + pad + missing * (cell_w + gap) / 2.0;
-        for (column, (n, cluster)) in members.iter().zip(places).enumerate() {
-            let x = indent + column as f64 * (cell_w + gap);
-            let panel = Rect::new(x, y + strip, cell_w, panel_h);
-            placed.push((*n, place_cluster(cluster, panel, (y, pill), kept)));
+        for (column, (n, (cluster, own))) in members.iter().zip(places).enumerate() {
+            let panel =
+                Rect::new(indent + column as f64 * (cell_w + gap), y + strip, cell_w, panel_h);
+            let zone =
+                Rect::new(panel.x + 16.0, panel.y + kept + HEAD, cell_w - 32.0, inner - streams);
+            let radius = radius(cluster.servers, zone);
+            let (servers, row) = place_servers(cluster.servers, zone, radius);
+            let moved = |tape: Rect| Rect {
+                x: panel.x + INNER + tape.x,
+                y: zone.bottom() + tape.y,
+                ..tape
+            };
+            let layout = ClusterLayout {
+                panel,
+                radius,
+                servers,
+                row,
+                vacant: (own.next.bottom() + TAPE_FOOT <= streams + 0.5).then(|| moved(own.next)),
+                tapes: own.tapes.into_iter().map(moved).collect(),
+                apps: place_apps(cluster, panel, (y, pill)),
+                ..ClusterLayout::default()
+            };
+            placed.push((*n, layout));
         }
-        y += strip + panel_h + 14.0;
+        y += strip + panel_h + ROWS_APART;
     }
     in_order(placed)
 }
 
+/// The streams of a panel, measured from the upper left corner of their room.
+struct Streams {
+    tapes: Vec<Rect>,
+    /// The place of one more tape.
+    next: Rect,
+    height: f64,
+}
+
+impl Streams {
+    /// Places each stream in the column that is shortest so far.
+    fn new(cluster: &ClusterSlots, width: f64, columns: usize) -> Self {
+        let columns = columns.min(((width + GUTTER) / (COLUMN + GUTTER)) as usize).max(1);
+        let w = (width + GUTTER) / columns as f64 - GUTTER;
+        // For each column, its height if all cards were empty, and its true height. The first one decides, so
+        // that no stream changes its column when a card grows.
+        let mut heights = vec![(0.0_f64, 0.0_f64); columns];
+        let mut place = |rows: Option<usize>| {
+            let all = heights.iter_mut().enumerate();
+            let Some((column, (empty, y))) = all.min_by(|(_, a), (_, b)| a.0.total_cmp(&b.0))
+            else {
+                return Rect::default();
+            };
+            let h = rows.map_or(TAPE, |rows| card_height(rows, w));
+            let tape = Rect::new(column as f64 * (w + GUTTER), *y + TAPE_HEAD, w, h);
+            *empty += PITCH - TAPE + rows.map_or(TAPE, |_| card_height(0, w));
+            *y += PITCH - TAPE + h;
+            tape
+        };
+        let tapes: Vec<Rect> =
+            cluster.streams.iter().map(|stream| place(stream.card_rows())).collect();
+        let height = tapes.iter().map(|tape| tape.bottom() + TAPE_FOOT).fold(0.0, f64::max);
+        Self { next: place(None), tapes, height }
+    }
+}
+
+/// Returns the height of a card with this many keys or objects. It grows by two rows at a time, so that a new
+/// key seldom moves its surroundings.
+fn card_height(rows: usize, width: f64) -> f64 {
+    let down = if width >= TWO_COLUMNS { rows.div_ceil(2) } else { rows };
+    (down | 1).clamp(CARD_ROWS.0, CARD_ROWS.1) as f64 * CARD_ROW + 2.0 * CARD_PAD
+}
+
+/// Returns the distance between panels: there must be room for a latency pill.
+fn gap(w: f64, columns: usize) -> f64 {
+    match w < 700.0 {
+        true => 16.0,
+        false if columns > 2 => 56.0,
+        false => 72.0,
+    }
+}
+
+/// Returns whether this many panels can stand beside each other.
+pub(super) fn fit_in_a_row(count: usize, w: f64) -> bool {
+    count as f64 * (NARROWEST + gap(w, count)) - gap(w, count) + 2.0 * pad(w) <= w
+}
+
 /// Returns the number of clusters beside each other.
-fn columns(count: usize, w: f64, h: f64) -> usize {
-    let fit = ((w / (MIN_PANEL.0 + 30.0)) as usize).max(1);
+fn columns(count: usize, w: f64) -> usize {
     let wanted = match count {
-        1 => 1,
-        2 => 2,
-        3 if w > 1.7 * h => 3,
-        3 | 4 => 2,
+        0..=3 => count,
+        4 => 2,
         5 | 6 => 3,
         _ => 4,
     };
-    wanted.min(fit)
+    (1..=wanted).rfind(|columns| fit_in_a_row(*columns, w)).unwrap_or(1)
 }
 
-/// Returns the width of an app's pill, and the number beside each other.
-fn pills(w: f64) -> (f64, usize) {
-    // Three narrow ones, instead of two of the usual width and half a third.
-    if (330.0..450.0).contains(&w) {
-        return ((w - 16.0) / 3.0, 3);
-    }
-    let width = ((w + 12.0) / 4.0 - 12.0).clamp(142.0, 172.0).min(w);
-    (width, (((w + 12.0) / (width + 12.0)) as usize).max(1))
+/// Returns the width of an app's pill, which has room for the longest name and a button, and the number beside
+/// each other.
+fn pills(cluster: &ClusterSlots, w: f64) -> (f64, usize) {
+    let names = cluster.apps.iter().map(|(name, _)| TextStyle::Name.width(name) + 52.0);
+    let least = names.fold(if w < 450.0 { 108.0 } else { 150.0 }, f64::max).min(w);
+    let slots = (((w + PILLS_APART) / (least + PILLS_APART)) as usize).max(1);
+    (((w + PILLS_APART) / slots as f64 - PILLS_APART).min(least.max(190.0)), slots)
 }
 
 fn pill_rows(cluster: &ClusterSlots, w: f64) -> usize {
-    cluster.apps.len().div_ceil(pills(w).1).max(1)
+    cluster.apps.len().div_ceil(pills(cluster, w).1).max(1)
 }
 
-/// Places the parts of a cluster. `pills` are the top of its apps and their height; `kept` is the height
-/// below the panel's first line that stays free for more of them.
-fn place_cluster(
-    places: &ClusterSlots,
-    panel: Rect,
-    pills: (f64, f64),
-    kept: f64,
-) -> ClusterLayout {
-    let inner = panel.h - kept - HEAD - 12.0;
-    let wanted = places.rows_wanted();
-    let (tapes, pitch) = tape_rows(inner, wanted);
-    // If not all cards fit, the later buckets and stores are tapes as well.
-    let mut spare = tapes.saturating_sub(places.streams.len());
-    let taken = wanted.min(tapes.max(places.streams.len()));
-    let tapes_h = tapes as f64 * pitch;
-    let zone = Rect::new(panel.x + 16.0, panel.y + kept + HEAD, panel.w - 32.0, inner - tapes_h);
-    let share = zone.w / places.servers.max(1) as f64;
-    let radius =
-        (share / 2.0 - 2.0).min(if zone.h > 170.0 && zone.w > 420.0 { 28.0 } else { 23.0 });
-    let (servers, row) = place_servers(places.servers, zone, radius);
-    let beside = match pitch < CLOSE {
-        true => (panel.w * 0.26).min(104.0),
-        false => 0.0,
-    };
-    let head = if beside > 0.0 { 0.0 } else { TAPE_HEAD };
-    let tape = |row: usize, rows: usize| {
-        let y = panel.bottom() - 12.0 - tapes_h + row as f64 * pitch + head;
-        let h = TAPE + rows.saturating_sub(1) as f64 * pitch;
-        Rect::new(panel.x + 18.0 + beside, y, panel.w - 36.0 - beside, h)
-    };
-    let mut above = 0;
-    let place = |name: &Arc<str>| {
-        let rows = rows_of(name).min(1 + spare);
-        spare -= rows - 1;
-        above += rows;
-        (above <= tapes).then(|| tape(above - rows, rows))
-    };
-    ClusterLayout {
-        panel,
-        radius,
-        servers,
-        row,
-        tapes: places.streams.iter().map_while(place).collect(),
-        beside,
-        vacant: (taken < tapes).then(|| tape(taken, 1)),
-        hidden_tapes: taken.saturating_sub(tapes),
-        apps: place_apps(&places.apps, panel, pills),
-        ..ClusterLayout::default()
-    }
-}
-
-/// Returns the number of tapes in a panel, and their distance. There is room for a comfortable number,
-/// whether the streams exist or not; for more, and closer together, only if they exist.
-fn tape_rows(inner: f64, streams: usize) -> (usize, f64) {
-    let fit = |servers: f64, pitch: f64| (((inner - servers) / pitch) as usize).max(1);
-    let two = |pitch: &f64| inner >= 140.0 + 2.0 * pitch;
-    let pitch = [PITCH, CLOSE].into_iter().find(two).unwrap_or(DENSE);
-    let comfortable = fit(196.0, pitch).clamp(1, 3).max(fit(112.0, pitch).min(2));
-    if streams <= comfortable {
-        return (comfortable, pitch);
-    }
-    let (rows, dense) = match fit(SERVERS, CLOSE) {
-        rows if rows >= streams => (rows, CLOSE),
-        _ => (fit(SERVERS, DENSE), DENSE),
-    };
-    if rows > comfortable { (rows, dense) } else { (comfortable, pitch) }
+/// Returns the distance from a server's centre to its corners.
+fn radius(servers: usize, zone: Rect) -> f64 {
+    let largest = if zone.h > 170.0 && zone.w > 420.0 { 28.0 } else { 23.0 };
+    (zone.w / servers.max(1) as f64 / 2.0 - 2.0).min((zone.h - 40.0) / 2.0).min(largest).max(12.0)
 }
 
 /// Returns the centres of servers, and whether they stand in a row.
 fn place_servers(count: usize, zone: Rect, radius: f64) -> (Vec<Point>, bool) {
     // Above a server there is room for its crown, below it for four bars.
-    let (top, bottom) = (zone.y + radius + 16.0, zone.bottom() - radius - 28.0);
+    let (top, bottom) = (zone.y + radius + 14.0, zone.bottom() - radius - 26.0);
     let middle = zone.centre().x;
     let rx = (zone.w / 2.0 - radius).min(if count > 3 { 260.0 } else { 230.0 });
-    let ring = count >= 3 && bottom - top >= radius * 2.0 + 12.0;
+    // The link between the outer ones of three passes below the bars of the third.
+    let ring = count >= 3 && bottom - top >= radius + if count == 3 { 18.0 } else { radius + 12.0 };
     let y = |part: f64| top + (bottom - top) * part;
     let at = |x: f64, part: f64| Point::new(middle + rx * x, y(part));
     if !ring {
-        let row = (zone.bottom() - radius - 28.0).max(top).min(top + 34.0);
         let step = if count > 1 { 2.0 * rx / (count - 1) as f64 } else { 0.0 };
         let step = step.min(170.0);
         let x0 = middle - step * (count.saturating_sub(1)) as f64 / 2.0;
-        return ((0..count).map(|n| Point::new(x0 + n as f64 * step, row)).collect(), true);
+        return ((0..count).map(|n| Point::new(x0 + n as f64 * step, y(0.5))).collect(), true);
     }
     // Left to right in the order of their names, so that no straight link passes under a server, and
     // with nothing between the outer ones and the apps above them.
@@ -209,8 +222,8 @@ fn place_servers(count: usize, zone: Rect, radius: f64) -> (Vec<Point>, bool) {
 }
 
 /// Returns the places of apps, above the panel: publishers from the left, receivers from the right.
-fn place_apps(apps: &[(Arc<str>, Side)], panel: Rect, (top, pill): (f64, f64)) -> Vec<Rect> {
-    let (width, slots) = pills(panel.w);
+fn place_apps(cluster: &ClusterSlots, panel: Rect, (top, pill): (f64, f64)) -> Vec<Rect> {
+    let (width, slots) = pills(cluster, panel.w);
     let step = if slots > 1 { (panel.w - width) / (slots - 1) as f64 } else { 0.0 };
     let mut rows: Vec<Vec<bool>> = Vec::new();
     let mut place = |side| {
@@ -232,10 +245,12 @@ fn place_apps(apps: &[(Arc<str>, Side)], panel: Rect, (top, pill): (f64, f64)) -
         }
         (0, 0)
     };
-    apps.iter()
+    cluster
+        .apps
+        .iter()
         .map(|(_, side)| {
             let (row, slot) = place(*side);
-            let y = top + row as f64 * (pill + 8.0);
+            let y = top + row as f64 * (pill + PILLS_APART);
             Rect::new(panel.x + slot as f64 * step, y, width, pill)
         })
         .collect()

@@ -2,10 +2,12 @@
 //!
 //! The picture never jumps. Panels and servers depend on the topology and the room only; streams and
 //! apps keep the places [`Slots`] gave them when they were first seen, so that one more never moves
-//! the others. Only when a panel is full do its tapes move closer together.
+//! the others. Only when a panel is full do its streams stand in more columns, then everything is drawn
+//! smaller, down to its natural size, and then the picture grows beyond the stage. Nothing is left out.
 //!
-//! A cluster is drawn in full, or as a summary: its servers, streams and apps in a few rows. If not all fit
-//! in full, all are summaries; the user can fold and unfold each.
+//! A cluster is drawn in full, or as a summary: its servers, streams and apps in a few rows. Clusters are
+//! summaries if they cannot stand beside each other, or if there are many with many streams; the user can fold
+//! and unfold each.
 
 pub(crate) mod edges;
 mod full;
@@ -16,26 +18,33 @@ mod summary;
 use super::model::LayoutHints;
 use super::model::{Point, Rect};
 
-pub(crate) use full::TAPE;
+pub(crate) use full::{CARD_PAD, CARD_ROW, TAPE, TWO_COLUMNS};
 use slots::ClusterSlots;
 pub(crate) use slots::{Row, Side, Slots};
 
 /// A stage is small if it is narrower and lower than this.
 const SMALL: (f64, f64) = (520.0, 380.0);
 /// The margin at the upper and lower edge of the stage.
-const EDGE: f64 = 12.0;
+const EDGE: f64 = 10.0;
+/// The margin at the left and right edge of a small stage.
+const NARROW_PAD: f64 = 10.0;
 /// The side of the square button that folds and unfolds a cluster.
 pub(crate) const FOLD: f64 = 24.0;
 /// The least width of a stage with summaries beside the full clusters, not below them.
 const BESIDE: f64 = 600.0;
-/// The factor by which a picture of full clusters may be higher than the stage before all become summaries.
-const TOO_HIGH: f64 = 1.2;
+/// The largest factor by which things are drawn larger than their natural size, and the step to the next.
+const LARGEST: f64 = 1.45;
+const SMALLER: f64 = 0.1;
+/// The number of streams in a cluster, on average, up to which more than two clusters are drawn in full.
+const FEW_STREAMS: usize = 3;
 
 /// The geometry of the stage.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Layout {
-    /// The view box.
+    /// The whole picture; at least as large as the window.
     pub view: Rect,
+    /// The stage's element, in the picture's units.
+    pub window: Rect,
     /// The clusters, in the topology's order.
     pub clusters: Vec<ClusterLayout>,
 }
@@ -45,7 +54,7 @@ pub struct Layout {
 pub struct ClusterLayout {
     /// Its panel.
     pub panel: Rect,
-    /// True if it is a summary: then its tapes are single lines, and its apps are icons.
+    /// True if it is a summary: then its tapes are single lines, and its apps only names.
     pub folded: bool,
     /// The button that folds and unfolds it; none for a single cluster.
     pub fold: Option<Rect>,
@@ -55,61 +64,91 @@ pub struct ClusterLayout {
     pub servers: Vec<Point>,
     /// True if the servers stand in one row, so that links between distant ones must bend.
     pub row: bool,
-    /// Its tapes by place; a stream without a place has none.
+    /// Its tapes by place.
     pub tapes: Vec<Rect>,
     /// The width beside each tape for its name; 0 if names stand above the tapes.
     pub beside: f64,
-    /// The number of streams without a place.
-    pub hidden_tapes: usize,
     /// The place of the next tape, if there is room for it.
     pub vacant: Option<Rect>,
-    /// Its apps by place; an app without a place is not drawn.
+    /// Its apps by place.
     pub apps: Vec<Rect>,
 }
 
 impl Layout {
     /// Computes the layout.
     pub fn new(places: &Slots, hints: LayoutHints) -> Self {
-        let (w, h) = (hints.width.max(240.0), hints.height.max(200.0));
-        let room = Rect::new(0.0, 0.0, w, h);
+        let stage = Rect::new(0.0, 0.0, hints.width.max(1.0), hints.height.max(1.0));
         let all: Vec<&ClusterSlots> = places.clusters.iter().collect();
-        let whole = Self::around(full::grid(&all, room, all.len() < 2), room);
-        if all.len() < 2 {
-            return whole;
-        }
-        let full = !whole.is_fitting(room);
+        let foldable = all.len() > 1;
+        let usual = foldable && is_crowded(&all, stage);
         let folded: Vec<bool> =
-            places.clusters.iter().map(|cluster| cluster.folded.unwrap_or(full)).collect();
-        let mut layout = match folded.contains(&true) {
-            false => whole,
-            true => Self::around(mixed(&all, &folded, room), room),
+            all.iter().map(|one| foldable && one.folded.unwrap_or(usual)).collect();
+        let at = |scale: f64| {
+            Self::at(&all, &folded, Rect { w: stage.w / scale, h: stage.h / scale, ..stage })
         };
-        for cluster in &mut layout.clusters {
+        let scales =
+            std::iter::successors(Some(scale(all.len(), stage)), |scale| Some(scale - SMALLER));
+        let mut larger = scales.take_while(|scale| *scale > 1.0).map(at);
+        let mut layout = larger.find(Self::fits).unwrap_or_else(|| at(1.0));
+        for cluster in layout.clusters.iter_mut().filter(|_| foldable) {
             let Rect { y, .. } = cluster.panel;
             cluster.fold = Some(Rect::new(cluster.panel.right() - 8.0 - FOLD, y + 7.0, FOLD, FOLD));
         }
         layout
     }
 
-    /// Returns the clusters with a view box around them.
-    fn around(clusters: Vec<ClusterLayout>, room: Rect) -> Self {
-        let (right, bottom) = extent(&clusters);
-        // As large as the stage, unless more than a rounding error is missing.
-        let larger = |least: f64, whole: f64| if whole > least + 0.5 { whole } else { least };
-        let (w, h) = (larger(room.w, right + pad(room.w)), larger(room.h, bottom + EDGE));
-        Self { view: Rect::new(0.0, 0.0, w, h), clusters }
+    /// Returns the first arrangement that fits into a window, or else the one that exceeds it least.
+    fn at(all: &[&ClusterSlots], folded: &[bool], window: Rect) -> Self {
+        let (columns, place): (&[usize], Grid) = match all.len() {
+            0 | 1 => (&[1, 2, 3], full::grid),
+            _ if !folded.contains(&true) => (&[1], full::grid),
+            _ if !folded.contains(&false) => (&[3, 4], summary::grid),
+            _ => return Self::around(mixed(all, folded, window), window),
+        };
+        let ways = columns.iter().map(|columns| Self::around(place(all, window, *columns), window));
+        ways.min_by(|a, b| a.view.h.total_cmp(&b.view.h)).unwrap_or_default()
     }
 
-    /// Returns whether every tape has a place and the picture fits the stage legibly.
-    fn is_fitting(&self, room: Rect) -> bool {
-        let shown = self.clusters.iter().all(|cluster| cluster.hidden_tapes == 0);
-        shown && self.view.w <= room.w + 1.0 && self.view.h <= room.h * TOO_HIGH
+    /// Returns the clusters with the picture around them.
+    fn around(clusters: Vec<ClusterLayout>, window: Rect) -> Self {
+        let (right, bottom) = extent(&clusters);
+        // As large as the window, unless more than a rounding error is missing.
+        let larger = |least: f64, whole: f64| if whole > least + 0.5 { whole } else { least };
+        let (w, h) = (larger(window.w, right + NARROW_PAD), larger(window.h, bottom + EDGE));
+        Self { view: Rect::new(0.0, 0.0, w, h), window, clusters }
     }
+
+    /// Returns whether the whole picture is in the window.
+    fn fits(&self) -> bool {
+        self.window.contains(&self.view)
+    }
+}
+
+/// A function that places clusters in an area, with a number of columns.
+type Grid = fn(&[&ClusterSlots], Rect, usize) -> Vec<ClusterLayout>;
+
+/// Returns whether clusters are summaries unless the user unfolds them. A few clusters beside each other stay
+/// as they are however low the stage gets, so that opening the drawer takes no label away.
+fn is_crowded(all: &[&ClusterSlots], stage: Rect) -> bool {
+    let streams: usize = all.iter().map(|cluster| cluster.streams.len()).sum();
+    let many = all.len() > 3 || all.len() > 2 && streams > FEW_STREAMS * all.len();
+    (many || !full::fit_in_a_row(all.len(), stage.w))
+        && !Layout::around(full::grid(all, stage, 1), stage).fits()
+}
+
+/// Returns the factor by which this many clusters are drawn larger, as long as they have few streams and apps.
+fn scale(clusters: usize, stage: Rect) -> f64 {
+    let width = match clusters {
+        0 | 1 => 640.0,
+        2 => 860.0,
+        _ => 1000.0,
+    };
+    (stage.w / width).min(stage.h / 390.0).min(LARGEST)
 }
 
 /// Returns the margin at the left and right edge of the stage.
 fn pad(w: f64) -> f64 {
-    if w < SMALL.0 { 10.0 } else { 20.0 }
+    if w < SMALL.0 { NARROW_PAD } else { 20.0 }
 }
 
 /// Returns the clusters in the order of their places: that of the topology, except for a hub that is linked
@@ -139,27 +178,22 @@ fn extent(clusters: &[ClusterLayout]) -> (f64, f64) {
     })
 }
 
-/// Places some clusters in full and some as summaries, or all as summaries. Full ones get most of the room.
+/// Places some clusters in full and some as summaries. Full ones get most of the room.
 fn mixed(all: &[&ClusterSlots], folded: &[bool], room: Rect) -> Vec<ClusterLayout> {
     let of = |wanted: bool| -> Vec<&ClusterSlots> {
         let both = all.iter().zip(folded);
         both.filter(|(_, folded)| **folded == wanted).map(|(cluster, _)| *cluster).collect()
     };
     let (open, shut) = (of(false), of(true));
-    if open.is_empty() {
-        return summary::grid(&shut, room);
-    }
     let (large, small) = if room.w >= BESIDE {
         let side = summary::side(shut.len(), room);
-        let large = full::grid(&open, Rect { w: room.w - side, ..room }, false);
+        let large = full::grid(&open, Rect { w: room.w - side, ..room }, 1);
         let x = (room.w - side).max(extent(&large).0 + pad(room.w));
-        let small = summary::grid(&shut, Rect { x, w: side, ..room });
+        let small = summary::grid(&shut, Rect { x, w: side, ..room }, 2);
         (large, small)
     } else {
-        let below = summary::below(&shut, room);
-        let large = full::grid(&open, Rect { h: (room.h - below).max(0.0), ..room }, false);
-        let y = extent(&large).1;
-        let small = summary::grid(&shut, Rect { y, h: below, ..room });
+        let large = full::grid(&open, room, 1);
+        let small = summary::grid(&shut, Rect { y: extent(&large).1, h: 0.0, ..room }, 3);
         (large, small)
     };
     let (mut large, mut small) = (large.into_iter(), small.into_iter());

@@ -25,9 +25,7 @@ pub struct Slots {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct ClusterSlots {
     pub(super) servers: usize,
-    pub(super) streams: Vec<Arc<str>>,
-    /// The keys or objects of each stream that is shown as rows of them.
-    rows: Vec<Vec<Row>>,
+    pub(super) streams: Vec<StreamSlot>,
     pub(super) apps: Vec<(Arc<str>, Side)>,
     /// True if the user folded it, false if the user unfolded it; none if neither.
     pub(super) folded: Option<bool>,
@@ -53,15 +51,18 @@ impl Row {
     }
 }
 
-/// Returns the number of rows a stream takes: a bucket or a store is a card, which is as high as two tapes.
-pub(super) fn rows_of(stream: &str) -> usize {
-    if BucketKind::of_name(stream).is_some() { 2 } else { 1 }
+/// The place of a stream.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct StreamSlot {
+    pub(super) name: Arc<str>,
+    /// Its keys or objects, if it is shown as rows of them.
+    rows: Vec<Row>,
 }
 
-impl ClusterSlots {
-    /// Returns the number of rows that all its streams need.
-    pub(super) fn rows_wanted(&self) -> usize {
-        self.streams.iter().map(|name| rows_of(name)).sum()
+impl StreamSlot {
+    /// Returns the number of keys or objects on its card; none if it is neither a bucket nor a store.
+    pub(super) fn card_rows(&self) -> Option<usize> {
+        BucketKind::of_name(&self.name).map(|_| self.rows.len())
     }
 }
 
@@ -102,24 +103,10 @@ impl Slots {
     /// Returns the place of a stream among the tapes of its cluster, and assigns one if it has none.
     pub fn stream(&mut self, cluster: usize, name: &Arc<str>) -> Option<usize> {
         let streams = &mut self.clusters.get_mut(cluster)?.streams;
-        Some(streams.iter().position(|known| known == name).unwrap_or_else(|| {
-            streams.push(Arc::clone(name));
+        Some(streams.iter().position(|known| known.name == *name).unwrap_or_else(|| {
+            streams.push(StreamSlot { name: Arc::clone(name), rows: Vec::new() });
             streams.len() - 1
         }))
-    }
-
-    /// Gives a stream that has no tape that of the last one. Returns whether that was needed.
-    pub fn reveal(&mut self, layout: &super::Layout, cluster: usize, name: &str) -> bool {
-        let last = layout.clusters.get(cluster).and_then(|drawn| drawn.tapes.len().checked_sub(1));
-        let (Some(last), Some(places)) = (last, self.clusters.get_mut(cluster)) else {
-            return false;
-        };
-        let place = places.streams.iter().position(|known| **known == *name);
-        let Some(place) = place.filter(|place| *place > last) else { return false };
-        places.streams.swap(last, place);
-        places.rows.resize(places.streams.len(), Vec::new());
-        places.rows.swap(last, place);
-        true
     }
 
     /// Returns the rows of a card that has `room` rows, after this number of events. A name keeps its row; a
@@ -131,11 +118,8 @@ impl Slots {
         names: &[&str],
         events: u64,
     ) -> &[Row] {
-        let Some(places) = self.clusters.get_mut(cluster) else { return &[] };
-        if places.rows.len() <= stream {
-            places.rows.resize(stream + 1, Vec::new());
-        }
-        let Some(rows) = places.rows.get_mut(stream) else { return &[] };
+        let slot = self.clusters.get_mut(cluster).and_then(|places| places.streams.get_mut(stream));
+        let Some(StreamSlot { rows, .. }) = slot else { return &[] };
         rows.retain(|row| row.since.is_some() || names.contains(&row.id.as_str()));
         for name in names {
             if let Some(row) = rows.iter_mut().find(|row| row.id == *name) {
@@ -161,11 +145,8 @@ impl Slots {
                 all.iter().any(|(cluster, known)| *cluster == n && known == name)
             };
             places.apps.retain(|(name, _)| stays(apps, name));
-            places.rows.resize(places.streams.len(), Vec::new());
-            let rows = std::mem::take(&mut places.rows);
-            let all = std::mem::take(&mut places.streams).into_iter().zip(rows);
-            (places.streams, places.rows) = all.filter(|(name, _)| stays(streams, name)).unzip();
-            for row in places.rows.iter_mut().flatten() {
+            places.streams.retain(|stream| stays(streams, &stream.name));
+            for row in places.streams.iter_mut().flat_map(|stream| &mut stream.rows) {
                 row.since = None;
             }
         }

@@ -66,9 +66,9 @@ fn nothing_overlaps_and_everything_is_in_its_panel_and_in_view() {
 }
 
 #[test]
-fn a_card_takes_two_rows_or_is_a_tape_where_there_is_no_room() {
-    for size in SIZES {
-        for streams in 1..=5 {
+fn every_stream_has_a_place_and_every_bucket_a_card_on_any_stage() {
+    for size in SIZES.into_iter().chain([(1280.0, 260.0), (390.0, 220.0)]) {
+        for streams in 1..=12 {
             let mut places = Slots::new([3]);
             for n in 0..streams {
                 let name = if n % 2 == 0 { format!("KV_{n}") } else { format!("S{n}") };
@@ -77,21 +77,18 @@ fn a_card_takes_two_rows_or_is_a_tape_where_there_is_no_room() {
             let layout = Layout::new(&places, hints(size));
             let tapes = &layout.clusters[0].tapes;
             let case = format!("{size:?}, {streams} streams: {tapes:?}");
+            assert_eq!(tapes.len(), streams, "{case}");
+            assert!(layout.window.w <= size.0, "{case}: smaller than its natural size");
             for (n, tape) in tapes.iter().enumerate() {
                 assert!(layout.clusters[0].panel.contains(tape), "{case}");
                 assert!(tapes[n + 1..].iter().all(|other| !tape.overlaps(other)), "{case}");
-                assert!(tape.h >= TAPE && (n % 2 == 0 || tape.h == TAPE), "{case}");
+                assert!(
+                    if n % 2 == 0 { tape.h > 3.0 * CARD_ROW } else { tape.h == TAPE },
+                    "{case}"
+                );
             }
-            let hidden = layout.clusters[0].hidden_tapes;
-            assert_eq!(tapes.len() + hidden, streams, "{case}");
         }
     }
-    let alone = {
-        let mut places = Slots::new([3]);
-        places.stream(0, &Arc::from("KV_config"));
-        Layout::new(&places, hints(SIZES[0])).clusters[0].tapes[0].h
-    };
-    assert!(alone > 2.0 * TAPE, "one bucket has room for its rows: {alone}");
 }
 
 #[test]
@@ -103,7 +100,7 @@ fn one_more_app_or_stream_moves_nothing() {
         assert_eq!(before.panel, after.panel, "{size:?}");
         assert_eq!(before.servers, after.servers, "{size:?}");
         assert_eq!(before.apps[0], after.apps[0], "{size:?}");
-        if after.hidden_tapes == 0 && size.1 > 400.0 {
+        if size.1 > 400.0 {
             assert_eq!(before.tapes[0], after.tapes[0], "{size:?}");
         }
     }
@@ -111,45 +108,46 @@ fn one_more_app_or_stream_moves_nothing() {
 
 #[test]
 fn where_there_is_room_adding_apps_moves_nothing_until_two_rows_are_full() {
-    let before = Layout::new(&places(&[3], 1, 3), hints((792.0, 460.0)));
-    let after = Layout::new(&places(&[3], 1, 8), hints((792.0, 460.0)));
+    let before = Layout::new(&places(&[3], 1, 3), hints((640.0, 460.0)));
+    let after = Layout::new(&places(&[3], 1, 6), hints((640.0, 460.0)));
     let (before, after) = (&before.clusters[0], &after.clusters[0]);
     assert_eq!(before.servers, after.servers);
     assert_eq!(before.tapes, after.tapes);
     assert_eq!(before.apps[..], after.apps[..3]);
     // Only the panel's upper edge moves; with a single row, nothing below it is left empty.
     assert_eq!(before.panel.bottom(), after.panel.bottom());
-    assert_eq!(before.panel.y - before.apps[0].bottom(), 18.0);
-    assert_eq!(after.panel.y - after.apps[7].bottom(), 18.0);
+    assert_eq!(before.panel.y - before.apps[0].bottom(), after.panel.y - after.apps[5].bottom());
 }
 
 #[test]
-fn a_lab_sized_stage_is_not_larger_than_its_room() {
-    for size in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0)] {
-        let view = Layout::new(&places(&[3], 2, 2), hints(size)).view;
-        assert_eq!((view.w, view.h), size);
+fn the_usual_scenes_fit_the_usual_stages() {
+    for size in [(1280.0, 480.0), (1440.0, 640.0), (1280.0, 260.0), (820.0, 360.0), (390.0, 420.0)]
+    {
+        for places in [places(&[3], 2, 3), places(&[3, 3], 1, 2), places(&[3, 1, 1], 1, 2)] {
+            let layout = Layout::new(&places, hints(size));
+            assert!(
+                layout.fits(),
+                "{size:?}, {} clusters: {:?}",
+                layout.clusters.len(),
+                layout.view
+            );
+        }
     }
-    let two = Layout::new(&places(&[3, 3, 1], 2, 1), hints((792.0, 500.0)));
-    assert!(two.view.w <= 792.0 && two.view.h <= 560.0, "{:?}", two.view);
 }
 
 #[test]
-fn where_names_above_the_tapes_have_no_room_they_stand_beside_them() {
-    let roomy = Layout::new(&places(&[1], 3, 3), hints((792.0, 470.0)));
-    let tight = Layout::new(&places(&[1], 3, 5), hints((532.0, 421.0)));
-    let (roomy, tight) = (&roomy.clusters[0], &tight.clusters[0]);
-    assert_eq!((roomy.beside, roomy.hidden_tapes), (0.0, 0));
-    assert_eq!(tight.hidden_tapes, 0);
-    assert!(tight.beside > 80.0, "{}", tight.beside);
-    assert!(tight.tapes[0].x >= tight.panel.x + 18.0 + tight.beside);
+fn a_large_stage_draws_things_larger_until_they_need_the_room() {
+    let scale =
+        |streams| 1280.0 / Layout::new(&places(&[3], streams, 3), hints((1280.0, 480.0))).window.w;
+    assert!(scale(1) > 1.2 && scale(4) == scale(1));
+    assert_eq!(scale(30), 1.0);
 }
 
 #[test]
-fn three_streams_are_drawn_however_small_the_stage_is() {
-    for size in [(390.0, 330.0), (390.0, 240.0), (320.0, 300.0)] {
-        let small = Layout::new(&places(&[1], 3, 5), hints(size));
-        assert_eq!(small.clusters[0].hidden_tapes, 0, "{size:?}");
-        assert!(small.view.h < 440.0, "{size:?}: {}", small.view.h);
+fn a_lower_stage_folds_no_cluster_that_has_room_beside_the_others() {
+    for height in [600.0, 400.0, 150.0] {
+        let layout = Layout::new(&places(&[3, 1, 1], 2, 2), hints((860.0, height)));
+        assert!(layout.clusters.iter().all(|cluster| !cluster.folded), "{height}");
     }
 }
 

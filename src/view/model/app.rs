@@ -24,8 +24,10 @@ pub enum AppIcon {
     Config,
     /// A service that sends heartbeats: a heartbeat.
     Service,
-    /// A candidate in a leader election: a crown.
-    Elector,
+    /// A candidate in a leader election: a ballot box.
+    Candidate,
+    /// The candidate that leads, as far as it knows: a crown.
+    Leader,
     /// A counter: +1.
     Counter,
 }

@@ -44,11 +44,10 @@ pub struct Expiry {
 pub struct ViewSwitch {
     /// The plate.
     pub rect: Rect,
-    /// The words and their positions: "Bucket", "Stream". If there is little room, only the one that is
-    /// not shown.
+    /// The words and their positions: "Bucket", "Stream".
     pub words: Vec<Label>,
     /// The highlighted part of the plate.
-    pub on: Option<Rect>,
+    pub on: Rect,
     /// The effect of pressing it: "KV_config: show the plain stream".
     pub a11y: String,
 }

@@ -40,8 +40,6 @@ pub struct AckTimer {
     pub rect: Rect,
     /// The part of the ack wait that is left, 1 to 0; 1 if it never ends.
     pub left: f64,
-    /// The number of deliveries; each one after the first is drawn as a dot.
-    pub deliveries: u64,
     /// True if its ack wait is over or it was negatively acknowledged: it waits to be redelivered.
     pub queued: bool,
 }

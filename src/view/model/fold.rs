@@ -32,6 +32,6 @@ pub enum Health {
 pub struct StreamLine {
     /// Its newest messages: small boxes in the colours of their subjects.
     pub marks: Vec<(Rect, Token)>,
-    /// The number of its messages, and of those it lacks.
+    /// The number of its messages and its state; for a bucket or store, also its keys or objects.
     pub words: Vec<Label>,
 }

@@ -1,4 +1,4 @@
-//! Points, boxes and labels. Units are CSS pixels of the drawing's view box.
+//! Points, boxes and labels. A unit is a CSS pixel at the drawing's natural size.
 
 use crate::view::base::palette::Token;
 
@@ -128,6 +128,12 @@ impl Rect {
         Self::new(self.x - by, self.y - by, self.w + 2.0 * by, self.h + 2.0 * by)
     }
 
+    /// Returns the smallest box around this one and another.
+    pub fn union(&self, other: &Self) -> Self {
+        let (x, y) = (self.x.min(other.x), self.y.min(other.y));
+        Self::new(x, y, self.right().max(other.right()) - x, self.bottom().max(other.bottom()) - y)
+    }
+
     /// Returns whether two boxes overlap; touching is not enough.
     pub fn overlaps(&self, other: &Self) -> bool {
         self.x < other.right()
@@ -189,7 +195,7 @@ impl Label {
     }
 }
 
-/// The space to draw in, in CSS pixels; coordinates in the view model use the same unit.
+/// The space to draw in, in CSS pixels.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct LayoutHints {
     /// Width of the stage.

@@ -51,7 +51,7 @@ pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS};
 pub use motion::{Motion, Packet, Pulse};
 pub use playback::{BranchInfo, Busy, Milestone, Pace, PlaybackView, ScrubberBar};
 pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
-pub use tape::{Cell, CellKind, Tape};
+pub use tape::{Cell, CellKind, Fullness, Tape};
 
 /// Everything the page shows at one moment.
 #[derive(Debug, Clone, PartialEq)]
@@ -148,6 +148,14 @@ impl CaptionSpan {
 }
 
 impl Caption {
+    /// Returns the things that it names, in order.
+    pub fn entities(&self) -> impl Iterator<Item = &Entity> {
+        self.spans.iter().filter_map(|span| match span {
+            CaptionSpan::Entity { entity, .. } => Some(entity),
+            _ => None,
+        })
+    }
+
     /// Returns the whole sentence.
     pub fn text(&self) -> String {
         self.spans.iter().map(CaptionSpan::text).collect()

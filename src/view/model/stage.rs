@@ -17,8 +17,10 @@ use super::tape::Tape;
 /// The topology at a moment. Lists are in drawing order: links lie under servers.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Stage {
-    /// The view box.
+    /// The whole picture; at least as large as the window.
     pub view: Rect,
+    /// The stage's element, in the picture's units: on a large stage, a unit is more than a pixel.
+    pub window: Rect,
     /// Clusters.
     pub clusters: Vec<ClusterPanel>,
     /// Links.
@@ -37,6 +39,43 @@ pub struct Stage {
     pub legend: Legend,
     /// A description of the scene in a few sentences, for a screen reader.
     pub summary: String,
+}
+
+impl Stage {
+    /// Returns the box of a thing with its name; none if it is not on the stage. That of a cluster is its first
+    /// line; that of a message or consumer that is not drawn is its stream's.
+    pub fn place_of(&self, entity: &Entity) -> Option<Rect> {
+        let around = |at: Point| Rect::new(at.x, at.y, 0.0, 0.0).grow(12.0);
+        let tape = |cluster: usize, name: &Arc<str>| {
+            let stream = Entity::Stream { cluster, name: Arc::clone(name) };
+            self.tapes.iter().find(|tape| tape.entity == stream)
+        };
+        let whole = |tape: &Tape| tape.rect.union(&tape.name.rect());
+        match entity {
+            Entity::Cluster(cluster) => Some(Rect { h: 40.0, ..self.clusters.get(*cluster)?.rect }),
+            Entity::Server(_) => {
+                Some(self.servers.iter().find(|hex| hex.entity == *entity)?.rect())
+            }
+            Entity::App(_) => Some(self.apps.iter().find(|app| app.entity == *entity)?.rect),
+            Entity::Stream { cluster, name } => tape(*cluster, name).map(whole),
+            Entity::Message { cluster, stream, .. } => tape(*cluster, stream).map(|tape| {
+                let cell = tape.cells.iter().find(|cell| cell.entity == *entity);
+                cell.map_or_else(|| whole(tape), |cell| cell.rect)
+            }),
+            Entity::Consumer { cluster, stream, .. } => tape(*cluster, stream).map(|tape| {
+                let mark = tape.consumers.iter().find(|mark| mark.entity == *entity);
+                mark.map_or_else(|| whole(tape), |mark| around(mark.at))
+            }),
+            Entity::Flow { .. } => {
+                let points = &self.flows.iter().find(|flow| flow.entity == *entity)?.points;
+                points.get(points.len() / 2).copied().map(around)
+            }
+            Entity::Link(a, b) => Some(around(
+                self.links.iter().find(|link| link.carries(*a, *b).is_some())?.point(0.5),
+            )),
+            Entity::Event(_) => None,
+        }
+    }
 }
 
 /// The state of a process.
@@ -66,8 +105,6 @@ pub struct ClusterPanel {
     pub fold: Option<FoldButton>,
     /// Its health, if there are several clusters: a mark of 10 by 10 before its name.
     pub health: Option<Health>,
-    /// In a summary, the number of further apps and streams that have no room.
-    pub words: Vec<Label>,
     /// True if it is selected.
     pub selected: bool,
     /// Its name and state in words.
@@ -113,6 +150,12 @@ pub struct ServerHex {
 }
 
 impl ServerHex {
+    /// Returns the box around it and the place of its crown.
+    pub fn rect(&self) -> Rect {
+        let (Point { x, y }, r) = (self.centre, self.radius);
+        Rect::new(x - r, y - r - 14.0, 2.0 * r, 2.0 * r + 14.0)
+    }
+
     /// Returns whether it has a star: there is no room for one on a server of a summary.
     pub fn starred(&self) -> bool {
         self.meta_leader && self.state != UpState::Down && self.radius > 14.0

@@ -45,6 +45,8 @@ pub struct Cell {
     pub kind: CellKind,
     /// The number on it, in its middle, on a live cell in [`Token::OnMark`].
     pub label: Label,
+    /// What is special about the message, after its number: "same as 3", "4 deliveries".
+    pub note: Option<Label>,
     /// The message's subject; empty for a gap.
     pub subject: String,
     /// Its tint, by subject.
@@ -53,6 +55,15 @@ pub struct Cell {
     pub selected: bool,
     /// Its description in words: "6, orders.new, 12 bytes".
     pub a11y: String,
+}
+
+/// How full a stream with a limit is.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Fullness {
+    /// The part of the row that is filled, from its left.
+    pub level: Rect,
+    /// The same in words, at the row's right end if there is room: "full: 3 of 3 messages".
+    pub label: Option<Label>,
 }
 
 /// A stream: a row of numbered cells, oldest left.
@@ -72,6 +83,8 @@ pub struct Tape {
     pub dark: bool,
     /// The newest cells that fit.
     pub cells: Vec<Cell>,
+    /// How full it is, if it has a limit of messages or bytes.
+    pub fullness: Option<Fullness>,
     /// The state of its mirror or sources, if it has any.
     pub badge: Option<Pill>,
     /// The number of messages before the cells, at its left: "+12".

@@ -17,15 +17,11 @@ const SHORT_SETTING: usize = 16;
 /// Describes the current activity for an application's pill, where there is little room.
 pub(crate) fn few_words(client: &Client) -> Option<String> {
     Some(match client.activity()? {
-        Activity::Working { task, in_hand, .. } if in_hand > 1 => {
-            format!("on {}, has {in_hand}", task.seq)
-        }
-        Activity::Working { task, .. } if task.deliveries > 1 => format!("again on {}", task.seq),
-        Activity::Crashed { tasks } => match tasks.as_slice() {
-            [] => "crashed".to_owned(),
-            [one] => format!("crashed on {}", one.seq),
-            [one, others @ ..] => format!("crashed on {}+{}", one.seq, others.len()),
-        },
+        Activity::Working { task, .. } if task.deliveries > 1 => format!("retrying {}", task.seq),
+        Activity::Working { task, .. } => format!("working on {}", task.seq),
+        Activity::Crashed { tasks } => tasks
+            .first()
+            .map_or_else(|| "crashed".to_owned(), |task| format!("crashed on {}", task.seq)),
         Activity::Says { what } => match client.program()?.kv_data().map(|known| known.values) {
             Some(values)
                 if values.len() > 1 || what.len() > SHORT_SETTING && !values.is_empty() =>

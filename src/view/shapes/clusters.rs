@@ -15,7 +15,6 @@ pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape
         .child(focusable(Shape::rect("cluster__name", cluster.name.rect().grow(4.0), 7.0)))
         .child(Shape::label(&cluster.name))
         .children(cluster.note.as_ref().map(Shape::label))
-        .children(cluster.words.iter().map(Shape::label))
         .children(cluster.health.map(|health| self::health(health, cluster.rect)))
 }
 

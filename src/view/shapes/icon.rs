@@ -61,6 +61,14 @@ pub enum Icon {
     Beat,
     /// A crown.
     Crown,
+    /// A ballot box.
+    Ballot,
+    /// A magnifier with a plus.
+    ZoomIn,
+    /// A magnifier with a minus.
+    ZoomOut,
+    /// Four corners: everything.
+    Fit,
     /// One more.
     PlusOne,
     /// Close.
@@ -116,6 +124,10 @@ impl Icon {
             Self::Sliders => "M2 4h6M12 4h2M2 8h2M8 8h6M2 12h5M11 12h3M10 2.5v3M6 6.5v3M9 10.5v3",
             Self::Beat => "M1 8h3l2-5 3 10 2-5h4",
             Self::Crown => WIN.icon,
+            Self::Ballot => "M2 9h12v5H2zM5 9V2h6v7M6.8 5.5l1 1 1.5-2",
+            Self::ZoomIn => "M7 2a5 5 0 1 0 0 10A5 5 0 0 0 7 2M11 11l3 3M5 7h4M7 5v4",
+            Self::ZoomOut => "M7 2a5 5 0 1 0 0 10A5 5 0 0 0 7 2M11 11l3 3M5 7h4",
+            Self::Fit => "M2 6V3h3M11 3h3v3M14 10v3h-3M5 13H2v-3",
             Self::PlusOne => "M1.5 8h5M4 5.5v5M9.5 5L12 3.5V13M9.5 13h5",
             Self::Close => "M4 4l8 8M12 4l-8 8",
             Self::Copy => "M5 5h8v9H5zM3 11V2h8",
@@ -140,7 +152,8 @@ impl Icon {
             AppIcon::Wire => Self::Plug,
             AppIcon::Config => Self::Sliders,
             AppIcon::Service => Self::Beat,
-            AppIcon::Elector => Self::Crown,
+            AppIcon::Candidate => Self::Ballot,
+            AppIcon::Leader => Self::Crown,
             AppIcon::Counter => Self::PlusOne,
         }
     }

@@ -15,23 +15,17 @@ pub fn motion(motion: &Motion) -> Vec<Shape> {
     expiries.chain(rings).chain(pulses).chain(motion.packets.iter().map(packet)).collect()
 }
 
-/// Draws an outline that shrinks with the ack wait, and a dot for each earlier delivery.
+/// Draws an outline that shrinks with the ack wait.
 fn ring(ring: &AckTimer) -> Shape {
     let rect = ring.rect.grow(1.5);
     let whole = Shape::rect("ring__whole", rect, 4.5);
     let left = Shape::rect("ring__left", rect, 4.5)
         .attr("pathLength", "100")
         .attr("stroke-dasharray", format!("{} 100", px(ring.left * 100.0)));
-    let times = ring.deliveries.saturating_sub(1).min(4);
-    let dots = (0..times).map(|n| {
-        let at = Point::new(ring.rect.right() - 3.0 - 5.0 * n as f64, ring.rect.y + 2.5);
-        Shape::circle(at, 2.2).attr("class", "ring__again")
-    });
     Shape::group(if ring.queued { "ring queued" } else { "ring" })
         .key(format!("ring {}", ring.message.id()))
         .child(whole)
         .child(left)
-        .children(dots)
 }
 
 /// Draws a bar that shrinks, and the time left.

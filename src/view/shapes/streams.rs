@@ -30,7 +30,11 @@ pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) 
     group
         .children(cut.map(|name| Shape::new("title").text(name)))
         .child(focusable(row))
+        .children(tape.fullness.as_ref().map(|fullness| {
+            Shape::rect("tape__level", fullness.level, 5.0).attr("fill", tape.tone.var())
+        }))
         .child(Shape::label(&tape.name))
+        .children(tape.fullness.iter().flat_map(|fullness| &fullness.label).map(Shape::label))
         .children(tape.kind.as_ref().map(Shape::label))
         .children(tape.older.as_ref().map(Shape::label))
         .children(tape.badge.as_ref().map(|badge| Shape::pill("tape__badge", badge)))
@@ -77,6 +81,7 @@ fn cell(cell: &Cell) -> Shape {
         .children(corner)
         .children(crack)
         .child(Shape::label(&cell.label))
+        .children(cell.note.as_ref().map(Shape::label))
 }
 
 /// Draws the contents of a stream in a summary: its newest messages, and text.
@@ -114,7 +119,7 @@ fn switch(switch: &ViewSwitch, stream: &Entity) -> Shape {
     Shape::group("switch")
         .attr("data-switch", stream.id())
         .child(Shape::rect("switch__plate", rect, 5.0))
-        .children(switch.on.map(|on| Shape::rect("switch__on", on, 5.0)))
+        .child(Shape::rect("switch__on", switch.on, 5.0))
         .children(switch.words.iter().map(Shape::label))
         .child(button)
 }

@@ -46,7 +46,6 @@ fn of_tape(
                 message: cell.entity.clone(),
                 rect: cell.rect,
                 left: left(now, &pending),
-                deliveries: pending.deliveries,
                 queued: pending.queued,
             };
             match rings.iter_mut().find(|(seq, _)| *seq == pending.sseq) {

@@ -68,28 +68,23 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Opt
     placer.take(rect);
     let mut button = spec.and_then(|spec| button(spec, rect, state == UpState::Up));
     if let (Some(button), true) = (&mut button, folded) {
-        button.rect = rect.grow(-1.0);
+        button.rect = Rect::new(rect.right() - 25.0, rect.y + 1.0, 24.0, 24.0);
     }
     let work = client.filter(|_| !folded).and_then(|client| work(client, world.now(), rect));
     let right = match (&button, &work) {
         (Some(button), _) => button.rect.x - 4.0,
         (None, Some(ring)) => ring.centre.x - RING - 4.0,
-        (None, None) => rect.right() - 8.0,
+        (None, None) => rect.right() - 7.0,
     };
     // In a narrow pill the button says enough about the type, and a complete name is worth more than an icon.
     let name = TextStyle::Name.width(world.short_name(process));
-    let left = rect.x
-        + match (rect.w < NARROW, &button) {
-            (true, Some(_)) => 10.0,
-            (true, None) if name > right - rect.x - 29.0 => 10.0,
-            (true, None) => 29.0,
-            _ => 34.0,
-        };
+    let icon_room = if rect.w < NARROW { 29.0 } else { 34.0 };
+    let has_icon = name <= right - rect.x - icon_room && (rect.w >= NARROW || button.is_none());
+    let left = rect.x + if has_icon { icon_room } else { 7.5 };
     let low = rect.h < LOW;
     let label = |text: &str, y: f64, style: TextStyle, tone: Token| Label {
-        // An app in a summary is only an icon.
-        text: if folded { String::new() } else { fit(text, style, right - left) },
-        at: Point::new(if folded { rect.right() } else { left }, rect.y + y),
+        text: fit(text, style, right - left),
+        at: Point::new(left, rect.y + y),
         anchor: Anchor::Start,
         style,
         tone,
@@ -100,14 +95,15 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Opt
         spec.and_then(|spec| spec.publishes.as_ref()).filter(|(subject, _)| *subject == does);
     let does = published.map_or(does.clone(), |_| end_of(&does, right - left));
     let entity = Entity::App(process);
+    let leads = client.and_then(|client| client.program()?.kv_data()?.leads).is_some();
     let mut pill = AppPill {
         selected: view.selected.is_focus(&entity),
         highlighted: view.pointed.process(process),
         entity,
         process,
         rect,
-        icon: icon(view.names, process, client),
-        leads: client.and_then(|client| client.program()?.kv_data()?.leads).is_some(),
+        icon: icon(view.names, process, client, leads),
+        leads,
         name: label(
             world.short_name(process),
             if low { rect.h / 2.0 + 4.0 } else { 18.0 },
@@ -143,14 +139,15 @@ fn on_edge(rect: Rect, others: &[Rect], text: &str) -> Pill {
 }
 
 /// Returns its icon.
-fn icon(names: Names<'_>, process: ProcId, client: Option<&Client>) -> AppIcon {
+fn icon(names: Names<'_>, process: ProcId, client: Option<&Client>, leads: bool) -> AppIcon {
     let does = client.and_then(Client::program).map(|program| &**program.behaviour());
     let has_button = || names.spec(process).is_some_and(|spec| spec.publishes.is_some());
     match does {
         Some(Behaviour::Kv(app)) => match app.job {
             Job::Config => AppIcon::Config,
             Job::Service => AppIcon::Service,
-            Job::Elector => AppIcon::Elector,
+            Job::Elector if leads => AppIcon::Leader,
+            Job::Elector => AppIcon::Candidate,
             Job::Counter => AppIcon::Counter,
         },
         _ => match role(names, process) {

@@ -9,8 +9,8 @@ use crate::view::base::entity::Entity;
 use crate::view::base::format::{count, escaped, size};
 use crate::view::base::names::Names;
 use crate::view::base::palette::Token;
-use crate::view::layout::Row;
-use crate::view::layout::labels::fit;
+use crate::view::layout::labels::{fit, fit_name};
+use crate::view::layout::{CARD_PAD as PAD, CARD_ROW as ROW, Layout, Row, Slots, TWO_COLUMNS};
 use crate::view::model::{
     Anchor, Card, CardRow, Cell, CellKind, Expiry, Label, Point, Rect, TextStyle, ViewSwitch,
 };
@@ -22,13 +22,8 @@ use crate::world::bucket::{Bucket, BucketKind, Key, ObjectStore};
 
 use super::StageContext;
 
-/// The height of a row, and the space above the first and below the last.
-const ROW: f64 = 17.0;
-const PAD: f64 = 4.0;
-/// The least width of a card with two columns.
-const TWO_COLUMNS: f64 = 540.0;
 /// The largest width of a row if one column is enough.
-const ONE_COLUMN: f64 = 460.0;
+const ONE_COLUMN: f64 = 640.0;
 /// The space between two columns.
 const GUTTER: f64 = 20.0;
 /// The widths of the bar of a row that expires, and of the time beside it.
@@ -38,8 +33,6 @@ const TIME: f64 = 44.0;
 const VALUE: f64 = 44.0;
 /// The length of the unique id of an upload.
 const NUID: usize = 22;
-/// The least height of a card; a lower one is drawn as a tape.
-pub(super) const LEAST: f64 = 2.0 * ROW + 2.0 * PAD;
 
 /// The drawing of a bucket or store.
 pub(super) struct CardDrawing {
@@ -49,11 +42,21 @@ pub(super) struct CardDrawing {
     pub(super) said: String,
 }
 
+/// The keys of a bucket or the objects of a store, with their rows.
+pub(super) struct Contents {
+    /// The stream's cluster, and its place there.
+    pub(super) place: (usize, usize),
+    /// True if there are more rows than its card had room for.
+    pub(super) is_crowded: bool,
+    drafts: Vec<Draft>,
+    order: Vec<Row>,
+}
+
 /// A row to be placed.
 #[derive(Default)]
-pub(super) struct Draft {
+struct Draft {
     /// A unique name.
-    pub(super) id: String,
+    id: String,
     name: String,
     /// Its cells, in order: sequence, kind, and text.
     cells: Vec<(u64, CellKind, String)>,
@@ -81,32 +84,37 @@ fn slots(rect: Rect, wanted: usize) -> Vec<Rect> {
     (0..if wanted <= down { down } else { down * across }).map(slot).collect()
 }
 
-/// Returns the number of keys or objects that fit on a card.
-pub(super) fn capacity(rect: Rect) -> usize {
-    slots(rect, usize::MAX).len()
+/// Returns the contents of all buckets and stores in clusters that are drawn in full, and assigns rows to new
+/// keys and objects.
+pub(super) fn contents(
+    names: Names<'_>,
+    streams: &[StreamView<'_>],
+    placed: &[(usize, Arc<str>, usize)],
+    layout: &Layout,
+    places: &mut Slots,
+) -> Vec<Contents> {
+    let of = |(cluster, name, place): &(usize, Arc<str>, usize)| {
+        let rect = *layout.clusters.get(*cluster).filter(|c| !c.folded)?.tapes.get(*place)?;
+        let owner = streams.iter().find(|s| s.cluster == *cluster && s.name == name)?;
+        let drafts = match BucketKind::of(owner.config()?)? {
+            BucketKind::Bucket(_) => bucket(names, owner, owner.best()?.stream),
+            BucketKind::Store(_) => store(names, owner.best()?.stream),
+        };
+        let ids: Vec<&str> = drafts.iter().map(|draft| draft.id.as_str()).collect();
+        let (place, room) = ((*cluster, *place), slots(rect, usize::MAX).len());
+        let order = places.rows(place, room, &ids, names.trace().len()).to_vec();
+        Some(Contents { place, is_crowded: order.len() > room, drafts, order })
+    };
+    placed.iter().filter_map(of).collect()
 }
 
-/// Returns the keys or objects of a stream, to be placed on its card.
-pub(super) fn drafts(
-    view: StageContext<'_>,
-    owner: &StreamView<'_>,
-    kind: BucketKind<'_>,
-    stream: &Stream,
-) -> Vec<Draft> {
-    match kind {
-        BucketKind::Bucket(_) => bucket(view, owner, stream),
-        BucketKind::Store(_) => store(view, stream),
-    }
-}
-
-/// Draws a card with its rows in this order.
+/// Draws a card.
 pub(super) fn draw(
     view: StageContext<'_>,
     owner: &StreamView<'_>,
     kind: BucketKind<'_>,
-    drafts: &[Draft],
+    Contents { drafts, order, .. }: &Contents,
     rect: Rect,
-    order: &[Row],
 ) -> CardDrawing {
     let noun = match kind {
         BucketKind::Bucket(_) => "key",
@@ -124,6 +132,8 @@ pub(super) fn draw(
     // The last row has the number of those without a row.
     let shown = if there > slots.len() { slots.len().saturating_sub(1) } else { slots.len() };
     let mut drawn = CardDrawing { card: Card::default(), cells: Vec::new(), said: String::new() };
+    let names = drafts.iter().map(|draft| TextStyle::SmallMono.width(&draft.name));
+    let longest = names.fold(0.0, f64::max);
     for (slot, row) in slots.iter().zip(&order).take(shown) {
         let gone = Draft {
             name: row.id.clone(),
@@ -133,7 +143,7 @@ pub(super) fn draw(
         };
         let gone = row.was_there(events).then_some(&gone);
         if let Some(draft) = known(row).or(gone) {
-            place(view, owner, *slot, draft, &mut drawn);
+            place(view, owner, (*slot, longest), draft, &mut drawn);
         }
     }
     let visible = order.iter().take(shown).filter(|row| known(row).is_some()).count();
@@ -149,9 +159,9 @@ pub(super) fn draw(
     drawn
 }
 
-fn bucket(view: StageContext<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draft> {
+fn bucket(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draft> {
     let bucket = Bucket::of(stream);
-    let losses = Loss::all(view.names, owner.name, &bucket);
+    let losses = Loss::all(names, owner.name, &bucket);
     let row = |key: &Key| {
         let cells = key.revisions.iter().enumerate().map(|(n, revision)| {
             let kind = match revision.operation {
@@ -166,7 +176,7 @@ fn bucket(view: StageContext<'_>, owner: &StreamView<'_>, stream: &Stream) -> Ve
         let lost: Vec<String> = losses
             .iter()
             .filter(|(of, _)| *of == key.name)
-            .map(|(_, loss)| view.names.name(loss.by))
+            .map(|(_, loss)| names.name(loss.by))
             .collect();
         Draft {
             id: key.name.clone(),
@@ -193,8 +203,8 @@ fn is_nuid(id: &str) -> bool {
     id.len() == NUID && id.bytes().all(|letter| letter.is_ascii_alphanumeric())
 }
 
-fn store(view: StageContext<'_>, stream: &Stream) -> Vec<Draft> {
-    let began = upload_began(view.names);
+fn store(names: Names<'_>, stream: &Stream) -> Vec<Draft> {
+    let began = upload_began(names);
     let store = ObjectStore::of(stream);
     let objects = store.objects.iter().map(|object| {
         let mut cells: Vec<(u64, CellKind, String)> = Vec::new();
@@ -259,19 +269,20 @@ fn words(text: &str, slot: Rect, x: f64, anchor: Anchor, tone: Token) -> Label {
     Label { text: text.to_owned(), at: Point::new(x, slot.centre().y + 4.0), anchor, style, tone }
 }
 
-/// Draws a row: name, cells, value, and at its right the time until it expires.
+/// Draws a row: name, cells, value, and at its right the time until it expires. `longest` is the width of
+/// the card's longest name.
 fn place(
     view: StageContext<'_>,
     owner: &StreamView<'_>,
-    slot: Rect,
+    (slot, longest): (Rect, f64),
     draft: &Draft,
     drawn: &mut CardDrawing,
 ) {
     let mut row = CardRow::default();
     let style = TextStyle::SmallMono;
-    let name_w = (slot.w * 0.3).min(100.0);
+    let name_w = (slot.w * 0.3).min(100.0).max(longest.min(slot.w * 0.5));
     let tone = if draft.cells.is_empty() { Token::Faint } else { Token::Text };
-    row.words.push(words(&fit(&draft.name, style, name_w), slot, slot.x, Anchor::Start, tone));
+    row.words.push(words(&fit_name(&draft.name, style, name_w), slot, slot.x, Anchor::Start, tone));
     let mut right = slot.right();
     if let Some((seq, at, span)) = draft.expires {
         let bar = Rect::new(right - TIME - BAR, slot.centre().y - 1.5, BAR, 3.0);
@@ -391,50 +402,34 @@ fn cell(
             style: TextStyle::Mono,
             tone: if kind == CellKind::Live { Token::OnMark } else { Token::Text },
         },
+        note: None,
         subject: String::new(),
         tone: if kind == CellKind::Orphan { Token::Fault } else { tone },
         a11y: format!("{word}sequence {seq}"),
     }
 }
 
-/// Returns the switch between the two views, its right end at a point. If `narrow` is true, it has only the
-/// other view's name.
-pub(super) fn switch(
-    stream: &str,
-    kind: BucketKind<'_>,
-    plain: bool,
-    end: Point,
-    narrow: bool,
-) -> ViewSwitch {
+/// Returns the switch between the two views, its upper right corner at a point.
+pub(super) fn switch(stream: &str, kind: BucketKind<'_>, plain: bool, end: Point) -> ViewSwitch {
     let style = TextStyle::Small;
-    let both = [kind.short(), "Stream"];
-    let shown = usize::from(plain);
-    let mut x = 0.0;
-    let mut words = Vec::new();
-    let mut on = None;
-    for (n, text) in both.into_iter().enumerate() {
-        if narrow && n == shown {
-            continue;
-        }
+    let half = |text: &str, right: f64, on: bool| {
         let w = style.width(text) + 10.0;
-        if n == shown {
-            on = Some(Rect::new(x, 0.0, w, 16.0));
-        }
-        let tone = if n == shown { Token::Text } else { Token::Muted };
-        let at = Point::new(x + w / 2.0, 12.0);
-        words.push(Label { text: text.to_owned(), at, anchor: Anchor::Middle, style, tone });
-        x += w;
-    }
-    let corner = Point::new(end.x - x, end.y);
-    for label in &mut words {
-        label.at = Point::new(label.at.x + corner.x, label.at.y + corner.y);
-    }
-    let on = on.map(|on: Rect| Rect::new(on.x + corner.x, on.y + corner.y, on.w, on.h));
+        let (at, tone) = (
+            Point::new(right - w / 2.0, end.y + 12.0),
+            if on { Token::Text } else { Token::Muted },
+        );
+        (
+            Rect::new(right - w, end.y, w, 16.0),
+            Label { text: text.to_owned(), at, anchor: Anchor::Middle, style, tone },
+        )
+    };
+    let (right, second) = half("Stream", end.x, plain);
+    let (left, first) = half(kind.short(), right.x, !plain);
     let other = if plain { kind.word() } else { "plain stream" };
     ViewSwitch {
-        rect: Rect::new(corner.x, corner.y, x, 16.0),
-        words,
-        on,
+        rect: left.union(&right),
+        words: vec![first, second],
+        on: if plain { right } else { left },
         a11y: format!("{stream}: show the {other}"),
     }
 }

@@ -33,15 +33,13 @@ pub(super) fn draw(
         }
         let Some(mut line) = line(view, &flows, points) else { continue };
         line.both = !there.is_empty() && !back.is_empty();
-        let mut words = words(&line, &flows, false, false);
+        let words = words(&line, &flows, false, false);
         if flows.len() > 1 {
             let [a, b] = [*a, *b].map(|cluster| view.names.cluster(cluster));
             let all = count(flows.len() as u64, "stream");
             let (said, _) = together(&flows);
             let said = said.first().map_or("", String::as_str);
             line.a11y = format!("{all} copied between {a} and {b}, {said}: {}", line.a11y);
-            // For the case that nothing longer fits.
-            words.push(format!("×{}", flows.len()));
         }
         line.plate = plate(placer, walls, over, &line, &words);
         lines.push(line);

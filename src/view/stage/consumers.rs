@@ -61,9 +61,12 @@ pub(super) fn draw(
             a11y: a11y::consumer(view.names, consumer, info.as_ref()),
             entity,
         };
-        let served = consumer.serves();
-        let name = served.as_deref().unwrap_or(consumer.name);
-        let texts = [words(name, &mark, info.as_ref()), name.to_owned()];
+        // The names of the consumers of watches, mirrors and sources are random.
+        let watcher = Watcher::of(view.names, consumer).filter(|watcher| watcher.app.is_some());
+        let watcher = watcher.map(|watcher| watcher.text(view.names));
+        let name = watcher.or_else(|| feeds(consumer)).unwrap_or_else(|| consumer.name.to_string());
+        let short = name.split_once(" in ").map_or(name.as_str(), |(short, _)| short);
+        let texts = [words(&name, &mark, info.as_ref()), short.to_owned()];
         marks.push((mark, texts));
         placer.take(Rect::new(x - 5.0, at.y, 10.0, 10.0));
     }
@@ -126,7 +129,7 @@ pub(super) fn watchers(
         let label = placer.label(Label {
             text: match watcher {
                 Some(watcher) => watcher.text(view.names),
-                None => consumer.serves().unwrap_or_else(|| consumer.name.to_string()),
+                None => feeds(consumer).unwrap_or_else(|| consumer.name.to_string()),
             },
             at: Point::new(at.x + 8.0, at.y + 10.0),
             anchor: Anchor::Start,
@@ -153,6 +156,11 @@ pub(super) fn watchers(
         }
     }
     marks
+}
+
+/// Describes the consumer of a mirror or source: "feeds GLOBAL in analytics".
+fn feeds(consumer: &ConsumerView<'_>) -> Option<String> {
+    consumer.serves().map(|stream| format!("feeds {stream}"))
 }
 
 /// Returns the place on the tape of a consumer whose next sequence is this one.

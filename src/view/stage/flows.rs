@@ -23,14 +23,12 @@ const APART: f64 = 5.0;
 const OFF: f64 = 3.0;
 /// The number of lines up to which all have text; if there are more, only the important ones have.
 const FEW: usize = 3;
-/// The largest width of a badge on the tape itself, if there is no room above it.
-const ON_TAPE: f64 = 98.0;
 
 /// One end of a line: a cluster, and its tape if that is drawn.
 type End = (usize, Option<usize>);
 
-/// Draws the lines. Flows between the same two ends are one line. If a stream is not drawn, or is in a
-/// summary and not selected, the end is its cluster: see [`joins`].
+/// Draws the lines. Flows between the same two ends are one line. If a stream is in a summary and not
+/// selected, the end is its cluster: see [`cluster_flows`].
 pub(super) fn draw(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
@@ -76,14 +74,26 @@ pub(super) fn draw(
         stop_at(view, end, aside.clamp(-TAPE / 2.0, TAPE / 2.0))
     };
     let mut lines: Vec<FlowLine> = Vec::new();
+    let mut pointed = Vec::new();
     for (n, ((from, to), flows)) in bundles.iter().enumerate() {
         let to_is_drawn = to.1.is_some();
         let (Some(from), Some(to)) = (stop(*from, false), stop(*to, true)) else { continue };
-        let Some(mut line) = line(view, flows, ways.between(from, to, n)) else { continue };
-        let few = bundles.iter().len() <= FEW;
-        let words = words(&line, flows, few, to_is_drawn);
-        line.plate = plate(placer, &walls, &[], &line, &words);
+        let points = across_columns(view, from, to).unwrap_or_else(|| ways.between(from, to, n));
+        let Some(mut line) = line(view, flows, points) else { continue };
+        let few = bundles.len() <= FEW;
+        let quiet = FlowLine { selected: false, highlighted: false, ..line.clone() };
+        line.plate = plate(placer, &walls, &[], &quiet, &words(&quiet, flows, few, to_is_drawn));
+        if line.selected || line.highlighted {
+            pointed.push((lines.len(), words(&line, flows, few, to_is_drawn)));
+        }
         lines.push(line);
+    }
+    // Lines that are pointed at say more, in the room that the other plates leave.
+    for (n, words) in pointed {
+        let Some(line) = lines.get_mut(n) else { continue };
+        line.plate.iter().for_each(|plate| placer.release(&plate.rect));
+        line.plate = plate(placer, &walls, &[], line, &words).or_else(|| line.plate.take());
+        line.plate.iter().for_each(|plate| placer.take(plate.rect));
     }
     // Lines between whole clusters lie under the others.
     let mut all = cluster_flows::draw(view, placer, (&ways, &walls), &pairs, &lines);
@@ -93,10 +103,19 @@ pub(super) fn draw(
 
 /// Returns the rectangle around a panel and the apps above it.
 fn wall(cluster: &ClusterLayout) -> Rect {
-    cluster.apps.iter().fold(cluster.panel, |wall, app| {
-        let (x, y) = (wall.x.min(app.x), wall.y.min(app.y));
-        Rect::new(x, y, wall.right().max(app.right()) - x, wall.bottom().max(app.bottom()) - y)
-    })
+    cluster.apps.iter().fold(cluster.panel, |wall, app| wall.union(app))
+}
+
+/// Returns the line between streams in different columns of one panel, which passes above the streams; none
+/// for other streams.
+fn across_columns(view: StageContext<'_>, from: Endpoint, to: Endpoint) -> Option<Vec<Point>> {
+    let (a, b) = (from.ends[1], to.ends[1]);
+    if from.panel != to.panel || (a.x - b.x).abs() < 1.0 {
+        return None;
+    }
+    let top = view.layout.clusters.get(from.panel)?.tapes.first()?.y - 24.0;
+    let beside = |end: Point, y: f64| Point::new(end.x + 10.0, y);
+    Some(vec![a, beside(a, a.y), beside(a, top), beside(b, top), beside(b, b.y), b])
 }
 
 fn stop_at(view: StageContext<'_>, (cluster, tape): End, aside: f64) -> Option<Endpoint> {
@@ -155,7 +174,10 @@ pub(super) fn words(line: &FlowLine, flows: &[&Flow<'_>], few: bool, on_tape: bo
         let mut words = Vec::new();
         // The line itself shows that some are catching up, so the plate does not change with every message.
         if line.state.is_bad() {
-            words.extend(together(flows).0.iter().map(|said| format!("{all} · {said}")));
+            let bad = flows.iter().filter(|flow| flow.state == line.state).count();
+            let some = if bad < flows.len() { format!("{bad} of ") } else { String::new() };
+            words.push(format!("{some}{all} {} {}", has(bad), line.state.word()));
+            words.push(line.state.word().to_owned());
         }
         words.push(all);
         return words;
@@ -176,6 +198,11 @@ pub(super) fn words(line: &FlowLine, flows: &[&Flow<'_>], few: bool, on_tape: bo
         _ if few || line.highlighted => named,
         _ => Vec::new(),
     }
+}
+
+/// Returns the verb for this many things.
+const fn has(things: usize) -> &'static str {
+    if things == 1 { "has" } else { "have" }
 }
 
 /// Returns a plate at a free place on a line, on its longest leg first. It covers no panel edges, unless the
@@ -224,8 +251,7 @@ pub(super) fn plate(
     None
 }
 
-/// Returns a badge with the state of a stream's flows: above its tape at the right or, if its name is beside
-/// the tape, at the tape's right end.
+/// Returns a badge with the state of a stream's flows, above its tape at the right.
 pub(super) fn badge(
     view: StageContext<'_>,
     stream: &StreamView<'_>,
@@ -234,13 +260,7 @@ pub(super) fn badge(
     right: f64,
 ) -> Option<Pill> {
     let (words, tone) = status_texts(view, stream)?;
-    let beside = name.at.x < rect.x;
-    // What is wrong matters more than the latest messages.
-    let on_tape = if tone == Token::Fault { rect.w } else { ON_TAPE };
-    let (end, y, most) = match beside {
-        true => (rect.right() - 4.0, rect.y + 4.0, on_tape.min(rect.w * 0.46)),
-        false => (right, rect.y - 21.0, right - name.rect().right() - 10.0),
-    };
+    let (end, y, most) = (right, rect.y - 20.0, right - name.rect().right() - 10.0);
     let sign = match tone {
         Token::Fault => "!",
         Token::Ack => "✓",
@@ -277,7 +297,7 @@ pub(super) fn together(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
         [flow] => flow.lag(),
         _ if worst.is_bad() && bad < all => {
             let word = worst.word();
-            vec![format!("{word}: {bad} of {all}"), format!("{word}: {bad}")]
+            vec![format!("{bad} of {all} {} {word}", has(bad)), word.to_owned()]
         }
         _ => {
             let behind = flows.iter().map(|flow| flow.behind()).sum();

@@ -10,7 +10,9 @@ use crate::view::base::entity::Entity;
 use crate::view::base::palette::Token;
 use crate::view::caption::a11y;
 use crate::view::layout::labels::LabelPlacer;
-use crate::view::model::{AppPill, LinkKind, LinkLine, LinkState, Point, ServerHex, UpState};
+use crate::view::model::{
+    AppPill, LinkKind, LinkLine, LinkState, Pill, Point, Rect, ServerHex, UpState,
+};
 
 use crate::world::World;
 
@@ -27,7 +29,7 @@ pub(super) fn draw(
     let mut joined = BTreeMap::new();
     for (n, a) in servers.iter().enumerate() {
         for b in servers.iter().skip(n + 1) {
-            let line = between_servers(view, placer, a, b, &joined);
+            let line = between_servers(view, placer, servers, (a, b), &joined);
             let cluster = |hex: &ServerHex| view.names.world().cluster_of(hex.process);
             if let (Some(_), Some(a_in), Some(b_in)) = (&line, cluster(a), cluster(b)) {
                 let link = view.names.world().sim().link(a.process, b.process);
@@ -39,7 +41,7 @@ pub(super) fn draw(
     for app in apps.iter().filter(|app| !is_folded(view, app.process)) {
         let server = app.connected_to.or_else(|| last_server(view, app));
         let Some(server) = servers.iter().find(|hex| Some(hex.process) == server) else { continue };
-        lines.push(access(view, placer, app, server));
+        lines.push(access(view, placer, servers, app, server));
     }
     lines.extend(link_bundles::draw(view, placer));
     lines
@@ -66,8 +68,8 @@ fn is_folded(view: StageContext<'_>, process: ProcId) -> bool {
 fn between_servers(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
-    a: &ServerHex,
-    b: &ServerHex,
+    servers: &[ServerHex],
+    (a, b): (&ServerHex, &ServerHex),
     joined: &BTreeMap<(usize, usize), Option<LinkSpec>>,
 ) -> Option<LinkLine> {
     let world = view.names.world();
@@ -83,16 +85,13 @@ fn between_servers(
         return None;
     }
     let middle = a.centre.lerp(b.centre, 0.5);
-    let control = if same {
-        let row = view.layout.clusters.get(cluster_a).is_some_and(|c| c.row);
-        let distance = a.centre.distance(b.centre);
-        // In a row, a link must not pass under the servers between its ends.
-        let neighbours = servers_between(view, cluster_a, a, b) == 0;
-        let bend = if row && !neighbours { 22.0 + distance * 0.28 } else { 0.0 };
-        Point::new(middle.x, middle.y - bend)
-    } else {
-        Point::new(middle.x, middle.y - 0.18 * a.centre.distance(b.centre).min(300.0))
-    };
+    let distance = a.centre.distance(b.centre);
+    let row = view.layout.clusters.get(cluster_a).is_some_and(|c| c.row);
+    let bend = if same { 0.0 } else { 0.18 * distance.min(300.0) };
+    // In a ring, links are straight. Elsewhere they bend until they pass above the servers between their ends.
+    let bends = (0..if same && !row { 1 } else { 8 }).map(|more| bend + 24.0 * f64::from(more));
+    let controls = bends.map(|bend| Point::new(middle.x, middle.y - bend));
+    let control = clear_of(servers, [a.centre, b.centre], controls).unwrap_or(middle);
     let from = edge(a.centre, control, a.radius);
     let to = edge(b.centre, control, b.radius);
     let line = LinkLine {
@@ -134,23 +133,48 @@ pub(super) fn leaf_line(world: &World, a: ProcId, b: ProcId) -> bool {
     is_leaf_of(a, b) || is_leaf_of(b, a)
 }
 
-/// Returns the number of servers between two others in a row.
-fn servers_between(view: StageContext<'_>, cluster: usize, a: &ServerHex, b: &ServerHex) -> usize {
-    let Some(layout) = view.layout.clusters.get(cluster) else { return 0 };
-    let (left, right) = (a.centre.x.min(b.centre.x), a.centre.x.max(b.centre.x));
-    layout.servers.iter().filter(|server| server.x > left && server.x < right).count()
+/// Returns the first of these control points with which a curve between two points passes under the fewest
+/// other servers and their crowns.
+fn clear_of(
+    servers: &[ServerHex],
+    [from, to]: [Point; 2],
+    controls: impl Iterator<Item = Point>,
+) -> Option<Point> {
+    const SAMPLES: u8 = 40;
+    let others = servers.iter().filter(|hex| hex.centre != from && hex.centre != to);
+    let mut best: Option<(usize, Point)> = None;
+    for control in controls {
+        let at = |n: u8| {
+            let t = f64::from(n) / f64::from(SAMPLES);
+            let Point { x, y } = from.lerp(control, t).lerp(control.lerp(to, t), t);
+            Rect::new(x, y, 0.0, 0.0).grow(3.0)
+        };
+        let crossed =
+            others.clone().filter(|hex| (1..SAMPLES).any(|n| hex.rect().overlaps(&at(n)))).count();
+        if best.is_none_or(|(least, _)| crossed < least) {
+            best = Some((crossed, control));
+        }
+        if crossed == 0 {
+            break;
+        }
+    }
+    best.map(|(_, control)| control)
 }
 
 fn access(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
+    servers: &[ServerHex],
     app: &AppPill,
     server: &ServerHex,
 ) -> LinkLine {
     let link = view.names.world().sim().link(app.process, server.process);
     let from = Point::new(app.rect.centre().x, app.rect.bottom());
-    let control = from.lerp(server.centre, 0.5);
-    let to = edge(server.centre, from, server.radius);
+    // If other servers are in its way, the line stays high until it is past them.
+    let (middle, above) = (from.lerp(server.centre, 0.5), Point::new(server.centre.x, from.y));
+    let controls = [0.0, 0.4, 0.7, 1.0].into_iter().map(|t| middle.lerp(above, t));
+    let control = clear_of(servers, [from, server.centre], controls).unwrap_or(middle);
+    let to = edge(server.centre, control, server.radius);
     let line = LinkLine {
         kind: LinkKind::Access,
         connected: app.connected_to == Some(server.process) && app.state != UpState::Down,
@@ -203,8 +227,7 @@ pub(super) fn state(link: &Link, upward: bool) -> LinkState {
     }
 }
 
-/// Adds the text on a link: its unusual properties, or all if it is selected or under the pointer; or
-/// `instead`.
+/// Adds the text on a link: its unusual properties, or `instead`.
 pub(super) fn with_label(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
@@ -218,28 +241,46 @@ pub(super) fn with_label(
         LinkState::Cut => Some("cut".to_owned()),
         LinkState::BlockedBoth => Some("blocked".to_owned()),
         LinkState::BlockedForward | LinkState::BlockedBack => Some("one way".to_owned()),
-        LinkState::Lossy | LinkState::Ok => spec
-            .filter(|_| unusual || line.selected || line.highlighted)
-            .map(|spec| link_properties(&spec)),
+        LinkState::Lossy | LinkState::Ok => {
+            spec.filter(|_| unusual).map(|spec| link_properties(&spec))
+        }
     });
+    line.pill = text.and_then(|text| pill(placer, &line, &text));
+    line.a11y = a11y::link(view.names, &line, spec);
+    line
+}
+
+/// Adds their properties to the links that are selected or under the pointer. It is the last to take places,
+/// so that no other label moves.
+pub(super) fn label_pointed(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    lines: &mut [LinkLine],
+) {
+    for line in
+        lines.iter_mut().filter(|line| line.pill.is_none() && (line.selected || line.highlighted))
+    {
+        let link = view.names.world().sim().link(line.ends[0], line.ends[1]);
+        line.pill = link.and_then(|link| pill(placer, line, &link_properties(&link.spec)));
+    }
+}
+
+/// Returns a plate at a free place of a link.
+fn pill(placer: &mut LabelPlacer, line: &LinkLine, text: &str) -> Option<Pill> {
     let fault = !matches!(line.state, LinkState::Ok);
     let tone = if fault { Token::Fault } else { Token::Text };
     // Not all in the middle, so that the pills of crossing links do not meet. The sign of a broken link is in
     // its middle, so the text is beside it.
-    line.pill = text.and_then(|text| {
-        // Between folded clusters there are always packets, so the text is beside the line.
-        let beside = match (fault, line.bundled.is_empty()) {
-            (true, _) => [15.0, -15.0],
-            (false, true) => [0.0, 0.0],
-            (false, false) => [20.0, -20.0],
-        };
-        let places = [0.5, 0.42, 0.58, 0.34, 0.66].into_iter();
-        places
-            .flat_map(|t| beside.map(|by| line.beside(t, by)))
-            .find_map(|at| placer.plate_at(at, &text, tone))
-    });
-    line.a11y = a11y::link(view.names, &line, spec);
-    line
+    // Between folded clusters there are always packets, so the text is beside the line.
+    let beside = match (fault, line.bundled.is_empty()) {
+        (true, _) => [15.0, -15.0],
+        (false, true) => [0.0, 0.0],
+        (false, false) => [20.0, -20.0],
+    };
+    let places = [0.5, 0.42, 0.58, 0.34, 0.66].into_iter();
+    places
+        .flat_map(|t| beside.map(|by| line.beside(t, by)))
+        .find_map(|at| placer.plate_at(at, text, tone))
 }
 
 /// Returns the point at which a line from a server's centre towards a point leaves its hexagon.

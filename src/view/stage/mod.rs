@@ -3,9 +3,13 @@
 pub(crate) mod ack_timers;
 mod apps;
 mod cards;
+mod cells;
 mod cluster_flows;
 mod consumers;
 mod flows;
+mod fullness;
+#[cfg(test)]
+mod lesson_tests;
 mod link_bundles;
 mod links;
 pub mod motion;
@@ -21,7 +25,6 @@ use std::sync::Arc;
 use crate::kernel::ProcState;
 use crate::world::{Fault, StreamView, World};
 
-use super::actions::add_app::{cluster_of, stream_of};
 use super::base::entity::Entity;
 use super::base::format::count;
 use super::base::names::Names;
@@ -82,15 +85,12 @@ pub fn build(
     let streams = world.streams();
     let flows = Flow::among(world, &streams);
     let apps = apps::places(names, places);
-    // What is selected is to be seen.
-    let chosen = selection.and_then(|thing| Some((cluster_of(world, thing)?, stream_of(thing)?)));
-    let (placed, layout) = loop {
-        let placed = tapes::places(&streams, places);
-        let layout = Layout::new(places, hints);
-        if !chosen.is_some_and(|(cluster, name)| places.reveal(&layout, cluster, name)) {
-            break (placed, layout);
-        }
-    };
+    let placed = tapes::places(&streams, places);
+    let mut layout = Layout::new(places, hints);
+    let cards = cards::contents(names, &streams, &placed, &layout, places);
+    if cards.iter().any(|card| card.is_crowded) {
+        layout = Layout::new(places, hints);
+    }
     places.record_folds(&layout);
     let selected = Related::new(world, selection);
     let mut pointed = Related::new(world, hover);
@@ -115,7 +115,7 @@ pub fn build(
     let mut clusters = clusters(view, &mut placer);
     let servers = servers::draw(view, &mut placer, selection);
     let apps = apps::draw(view, &mut placer, &apps);
-    let tapes = tapes::draw(view, &mut placer, &placed, places);
+    let tapes = tapes::draw(view, &mut placer, &placed, &cards);
     for (panel, layout) in clusters.iter_mut().zip(&layout.clusters) {
         match layout.fold {
             Some(_) => summary::panel(view, panel, layout, &mut placer),
@@ -126,12 +126,23 @@ pub fn build(
     for cluster in layout.clusters.iter().filter(|cluster| cluster.folded) {
         placer.take(cluster.panel);
     }
-    let links = links::draw(view, &mut placer, &servers, &apps);
+    let mut links = links::draw(view, &mut placer, &servers, &apps);
     let flows = flows::draw(view, &mut placer, &placed);
+    links::label_pointed(view, &mut placer, &mut links);
     let vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
-    let view = layout.view;
-    let mut stage =
-        Stage { view, clusters, links, flows, servers, apps, tapes, vacant, ..Stage::default() };
+    let (view, window) = (layout.view, layout.window);
+    let mut stage = Stage {
+        view,
+        window,
+        clusters,
+        links,
+        flows,
+        servers,
+        apps,
+        tapes,
+        vacant,
+        ..Stage::default()
+    };
     stage.summary = a11y::summary(names, &stage);
     stage.legend = Legend::of(&stage);
     stage
@@ -147,8 +158,7 @@ fn clusters(view: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPane
             let rect = layout.panel;
             // With several clusters, a mark before the name shows the cluster's state.
             let marked = if layout.fold.is_some() { 16.0 } else { 0.0 };
-            let beside = layout.servers.first().filter(|at| layout.folded && at.y < rect.y + 40.0);
-            let right = beside.map_or(rect.right() - 24.0 - 1.5 * marked, |at| at.x - 13.0);
+            let right = rect.right() - 24.0 - marked;
             let name = Label {
                 text: fit(&cluster.name, TextStyle::Title, right - rect.x - 16.0 - marked),
                 at: Point::new(rect.x + 16.0 + marked, rect.y + 24.0),
@@ -174,21 +184,15 @@ fn clusters(view: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPane
                 note: None,
                 fold: None,
                 health: None,
-                words: Vec::new(),
             }
         })
         .collect()
 }
 
-/// Returns the number of a cluster's servers, and that of the streams that are not drawn.
+/// Returns the number of a cluster's servers.
 fn note(panel: &ClusterPanel, layout: &ClusterLayout, placer: &mut LabelPlacer) -> Option<Label> {
-    let servers = count(layout.servers.len() as u64, "server");
-    let text = match layout.hidden_tapes {
-        0 => servers,
-        n => format!("{servers} · {} not drawn", count(n as u64, "more stream")),
-    };
     placer.label(Label {
-        text,
+        text: count(layout.servers.len() as u64, "server"),
         at: Point::new(panel.rect.right() - 16.0, panel.rect.y + 24.0),
         anchor: Anchor::End,
         style: TextStyle::Small,

@@ -2,25 +2,27 @@
 
 use crate::kernel::{ProcId, ProcState};
 use crate::view::base::entity::Entity;
-use crate::view::base::format::{count, grouped, list};
+use crate::view::base::format::{count, escaped, grouped, list};
 use crate::view::base::palette::Token;
 use crate::view::caption::a11y;
 use crate::view::layout::ClusterLayout;
-use crate::view::layout::labels::LabelPlacer;
+use crate::view::layout::labels::{LabelPlacer, fit};
 use crate::view::model::{
     Anchor, ClusterPanel, FoldButton, Health, Label, Point, Rect, StreamLine, Tape, TextStyle,
 };
 use crate::view::query::flow::{Flow, FlowState};
 use crate::view::query::stream_content::{self, is_tombstone};
 use crate::world::StreamView;
+use crate::world::bucket::{Bucket, BucketKind, ObjectStore};
 
+use super::fullness::Usage;
 use super::{StageContext, flows, tapes};
 
 /// The width of a message's mark in a line, and the space between two.
 const MARK: f64 = 5.0;
 const MARKS_APART: f64 = 2.0;
-/// The least height of a line with marks.
-const MARKED: f64 = 12.0;
+/// The number of keys or objects that are named in a line at most.
+const NAMED: usize = 8;
 
 /// Adds to a cluster's panel its state and the button that folds and unfolds it.
 pub(super) fn panel(
@@ -46,9 +48,9 @@ pub(super) fn panel(
     let silent = view.flows.iter().filter(has_no_contact).count();
     let mut words = vec![format!("{up}/{} up", servers.len())];
     if up > 0 && leaderless > 0 {
-        words.push(format!("{}: {leaderless}", FlowState::Leaderless.word()));
+        words.push(format!("{} without a leader", count(leaderless as u64, "stream")));
     } else if silent > 0 {
-        words.push(format!("{}: {silent}", FlowState::Stalled.word()));
+        words.push(format!("no contact with {}", count(silent as u64, "origin")));
     }
     panel.health = Some(match up {
         0 => Health::Dark,
@@ -56,10 +58,6 @@ pub(super) fn panel(
         _ => Health::Well,
     });
     let apps = view.names.apps().filter(|app| world.cluster_of(*app) == Some(cluster)).count();
-    if layout.folded {
-        let hidden = (apps.saturating_sub(layout.apps.len()), layout.hidden_tapes);
-        panel.words.extend(more(layout, hidden, placer));
-    }
     let leads = spread(streams, cluster)
         .into_iter()
         .map(|(server, leads)| format!("{} leads {}", world.short_name(server), leads));
@@ -76,21 +74,20 @@ pub(super) fn panel(
         folded: layout.folded,
         a11y: format!("{name}, {}: {act}", said.join(", ")),
     });
-    if !layout.folded && layout.hidden_tapes > 0 {
-        words.push(format!("{} not drawn", count(layout.hidden_tapes as u64, "more stream")));
-    }
-    let note = words.join(" · ");
     let tone = match panel.health {
         Some(Health::Dark) => Token::Fault,
         Some(Health::Ailing) => Token::Deliver,
         _ => Token::Faint,
     };
-    panel.note = placer.label(Label {
-        text: note,
-        at: Point::new(rect.x - 6.0, panel.rect.y + 24.0),
-        anchor: Anchor::End,
-        style: TextStyle::Small,
-        tone,
+    // If not all words fit, the streams themselves say what is wrong.
+    panel.note = (1..=words.len()).rev().find_map(|kept| {
+        placer.label(Label {
+            text: words[..kept].join(" · "),
+            at: Point::new(rect.x - 6.0, panel.rect.y + 24.0),
+            anchor: Anchor::End,
+            style: TextStyle::Small,
+            tone,
+        })
     });
 }
 
@@ -112,39 +109,7 @@ pub(super) fn leads(streams: &[StreamView<'_>], server: ProcId) -> usize {
     streams.iter().filter(|stream| stream.leader() == Some(server)).count()
 }
 
-/// Returns labels with the numbers of apps and streams without a place of their own.
-fn more(
-    layout: &ClusterLayout,
-    (apps, streams): (usize, usize),
-    placer: &mut LabelPlacer,
-) -> Vec<Label> {
-    let right = layout.panel.right() - 14.0;
-    let label = |text: String, at: Point, anchor: Anchor| Label {
-        text,
-        at,
-        anchor,
-        style: TextStyle::Small,
-        tone: Token::Muted,
-    };
-    let mut words = Vec::new();
-    let beside = layout.servers.first().filter(|server| server.y > layout.panel.y + 40.0);
-    if let (Some(server), true) = (beside, apps > 0) {
-        let text = match layout.apps.is_empty() {
-            true => count(apps as u64, "app"),
-            false => format!("+{apps}"),
-        };
-        words.extend(placer.label(label(text, Point::new(right, server.y + 4.0), Anchor::End)));
-    }
-    if streams > 0 {
-        let text = format!("+{}", count(streams as u64, "more stream"));
-        let below = layout.tapes.last().map_or(layout.panel.y + 34.0, |tape| tape.bottom() + 3.0);
-        let at = Point::new(layout.panel.x + 14.0, below + 11.0);
-        words.extend(placer.label(label(text, at, Anchor::Start)));
-    }
-    words
-}
-
-/// Draws a stream as a line: its newest messages as marks, its lag and its number of messages.
+/// Draws a stream as a line: its keys, its objects or its newest messages as marks, and its state.
 pub(super) fn line(
     view: StageContext<'_>,
     stream: &StreamView<'_>,
@@ -154,24 +119,31 @@ pub(super) fn line(
     let shown = stream.best();
     let state = shown.map(|replica| stream_content::state(replica.stream));
     let messages = state.as_ref().map_or(0, |state| state.messages);
-    let word = |text: String, right: f64, tone: Token| Label {
-        text,
-        at: Point::new(right, rect.centre().y + 4.0),
-        anchor: Anchor::End,
-        style: TextStyle::SmallMono,
-        tone,
-    };
-    let mut words = vec![word(grouped(messages), rect.right() - 5.0, Token::Muted)];
-    let mut left = words.first().map_or(rect.right(), |label| label.rect().x - 8.0);
-    // The state of its flows, if something is wrong, in the longest text that fits.
+    let (style, y) = (TextStyle::SmallMono, rect.centre().y + 4.0);
+    let usage = Usage::of(stream);
+    let amount = usage.as_ref().map_or_else(|| grouped(messages), |usage| usage.texts[1].clone());
     let (said, tone) = flows::status_texts(view, stream).unwrap_or((Vec::new(), Token::Faint));
     let wrong = said.first().is_some_and(|said| *said != FlowState::InStep.word());
-    let lag = said.iter().filter(|_| wrong).map(|said| word(said.clone(), left, tone));
-    let half = rect.x + rect.w * 0.4;
-    if let Some(label) = lag.into_iter().find(|label| label.rect().x > half) {
-        left = label.rect().x - 6.0;
-        words.push(label);
-    }
+    let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
+    // What is wrong matters more than the number of messages; the longest text that fits says it.
+    let mut texts = said.iter().filter(|_| wrong).cloned();
+    let (text, tone) = match texts.find(|text| style.width(text) < rect.w * 0.8) {
+        Some(text) => (text, tone),
+        None if is_mirror => (format!("mirror · {amount}"), Token::Muted),
+        None => (amount, Token::Muted),
+    };
+    let status =
+        Label { text, at: Point::new(rect.right() - 5.0, y), anchor: Anchor::End, style, tone };
+    let right = status.rect().x - 8.0;
+    let contents = contents(stream).map(|text| Label {
+        text: fit(&text, style, right - rect.x - 6.0),
+        at: Point::new(rect.x + 6.0, y),
+        anchor: Anchor::Start,
+        style,
+        tone: Token::Text,
+    });
+    let marks = if contents.is_some() { Vec::new() } else { marks(stream, rect, right) };
+    let words = contents.into_iter().chain([status]).collect();
     let entity = Entity::Stream { cluster: stream.cluster, name: stream.name.clone() };
     let mut tape = Tape {
         selected: view.selected.is_focus(&entity),
@@ -184,10 +156,11 @@ pub(super) fn line(
         dark: false,
         cells: Vec::new(),
         older: None,
+        fullness: usage.map(|usage| usage.level(rect)),
         badge: None,
         card: None,
         switch: None,
-        line: Some(StreamLine { marks: marks(stream, rect, left), words }),
+        line: Some(StreamLine { marks, words }),
         first_seq: state.as_ref().map_or(0, |state| state.first_seq),
         last_seq: state.as_ref().map_or(0, |state| state.last_seq),
         messages,
@@ -203,9 +176,31 @@ pub(super) fn line(
     tape
 }
 
+/// Returns the first keys of a bucket with their values, or the first objects of a store; none for other
+/// streams.
+fn contents(stream: &StreamView<'_>) -> Option<String> {
+    let content = stream.best()?.stream;
+    let named: Vec<String> = match BucketKind::of(content.config())? {
+        BucketKind::Bucket(_) => {
+            let bucket = Bucket::of(content);
+            let live = bucket.keys.iter().filter(|key| key.is_live()).take(NAMED);
+            live.filter_map(|key| {
+                Some(format!("{}={}", key.name, escaped(&key.last()?.message.payload, 16)))
+            })
+            .collect()
+        }
+        BucketKind::Store(_) => {
+            let store = ObjectStore::of(content);
+            let live = store.objects.iter().filter(|object| !object.info.deleted).take(NAMED);
+            live.map(|object| object.name.clone()).collect()
+        }
+    };
+    Some(named.join(", "))
+}
+
 /// Returns the newest messages that fit to the left of `right`, each in the colour of its subject.
 fn marks(stream: &StreamView<'_>, rect: Rect, right: f64) -> Vec<(Rect, Token)> {
-    let Some(replica) = stream.best().filter(|_| rect.h >= MARKED) else { return Vec::new() };
+    let Some(replica) = stream.best() else { return Vec::new() };
     let state = stream_content::state(replica.stream);
     let step = MARK + MARKS_APART;
     let room = ((right - rect.x - 4.0) / step).max(0.0) as u64;

@@ -4,21 +4,20 @@ use std::sync::Arc;
 
 use crate::nats::api::{Retention, Storage, StreamConfig};
 use crate::view::base::entity::Entity;
-use crate::view::base::format::{brief, count, grouped};
+use crate::view::base::format::{brief, count};
 use crate::view::base::palette::Token;
 use crate::view::caption::a11y;
 use crate::view::layout::labels::{LabelPlacer, fit, fit_name};
 use crate::view::layout::{Slots, TAPE};
-use crate::view::model::{
-    Anchor, Cell, CellKind, Label, Pill, Point, Rect, Tape, TextStyle, ViewSwitch,
-};
+use crate::view::model::{Anchor, Fullness, Label, Pill, Point, Rect, Tape, TextStyle, ViewSwitch};
 use crate::view::query::files;
-use crate::view::query::stream_content::{self, StoredMessage, Stream, is_tombstone, last_seq};
+use crate::view::query::stream_content;
 use crate::world::StreamView;
 use crate::world::bucket::BucketKind;
 
-use super::stream_health::{StreamHealth, rivals, stream_health};
-use super::{StageContext, cards, consumers, flows, summary};
+use super::fullness::Usage;
+use super::stream_health::{StreamHealth, stream_health};
+use super::{StageContext, cards, cells, consumers, flows, summary};
 
 /// Assigns places to streams, and returns them: cluster, name, place.
 pub(super) fn places(
@@ -37,32 +36,33 @@ pub(super) fn places(
         .collect()
 }
 
-/// Draws all streams that have a place.
+/// Draws all streams.
 pub(super) fn draw(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
     placed: &[(usize, Arc<str>, usize)],
-    places: &mut Slots,
+    contents: &[cards::Contents],
 ) -> Vec<Tape> {
     let found: Vec<PlacedStream<'_>> = placed
         .iter()
         .filter_map(|(cluster, name, place)| {
             let rect = *view.layout.clusters.get(*cluster)?.tapes.get(*place)?;
             let stream = view.streams.iter().find(|s| s.cluster == *cluster && s.name == name)?;
-            Some(found(view, places, stream, rect, *place))
+            let contents = contents.iter().find(|card| card.place == (*cluster, *place));
+            Some(found(view, stream, rect, contents))
         })
         .collect();
     // All names take their places before the first consumer's label looks for one.
     for found in &found {
         placer.take(found.rect);
-        placer.take(name(view, found.stream, found.rect).rect());
+        placer.take(found.name(view).rect());
         if let Some(switch) = &found.switch {
             placer.take(switch.rect);
         }
     }
     let draw = |found: PlacedStream<'_>| match found.folded {
         true => {
-            let name = name(view, found.stream, found.rect);
+            let name = found.name(view);
             summary::line(view, found.stream, found.rect, name)
         }
         false => tape(view, placer, found),
@@ -82,10 +82,9 @@ struct PlacedStream<'a> {
 
 fn found<'a>(
     view: StageContext<'_>,
-    places: &mut Slots,
     stream: &'a StreamView<'a>,
     rect: Rect,
-    place: usize,
+    contents: Option<&cards::Contents>,
 ) -> PlacedStream<'a> {
     if view.layout.clusters.get(stream.cluster).is_some_and(|cluster| cluster.folded) {
         return PlacedStream { stream, rect, folded: true, card: None, switch: None };
@@ -93,64 +92,62 @@ fn found<'a>(
     let flat = Rect { h: TAPE, ..rect };
     let tape = PlacedStream { stream, rect: flat, folded: false, card: None, switch: None };
     let Some(kind) = stream.config().and_then(|config| BucketKind::of(config)) else { return tape };
-    let Some(best) = stream.best().filter(|_| rect.h >= cards::LEAST) else { return tape };
+    let Some(contents) = contents else { return tape };
     let plain = view
         .plain
         .contains(&Entity::Stream { cluster: stream.cluster, name: Arc::clone(stream.name) });
-    let beside = view.layout.clusters.get(stream.cluster).map_or(0.0, |cluster| cluster.beside);
-    let end = match beside > 0.0 {
-        true => Point::new(rect.x - 8.0, rect.bottom() - 16.0),
-        false => Point::new(rect.right(), rect.y - 19.0),
-    };
-    let switch = Some(cards::switch(stream.name, kind, plain, end, beside > 0.0));
+    let switch =
+        Some(cards::switch(stream.name, kind, plain, Point::new(rect.right(), rect.y - 19.0)));
     if plain {
         return PlacedStream { switch, ..tape };
     }
-    let drafts = cards::drafts(view, stream, kind, best.stream);
-    let names: Vec<&str> = drafts.iter().map(|draft| draft.id.as_str()).collect();
-    let events = view.names.trace().len();
-    let order = places.rows((stream.cluster, place), cards::capacity(rect), &names, events);
-    let card = Some(cards::draw(view, stream, kind, &drafts, rect, order));
+    let card = Some(cards::draw(view, stream, kind, contents, rect));
     PlacedStream { rect, card, switch, ..tape }
 }
 
-/// Returns a stream's name, above its tape or beside it.
-fn name(view: StageContext<'_>, stream: &StreamView<'_>, rect: Rect) -> Label {
-    let cluster = view.layout.clusters.get(stream.cluster);
-    let (beside, folded) = cluster.map_or((0.0, false), |c| (c.beside, c.folded));
-    let (at, width) = if beside > 0.0 {
-        (Point::new(rect.x - beside, rect.centre().y + 4.0), beside - 6.0)
-    } else {
-        // In a summary nothing else stands there.
-        (Point::new(rect.x, rect.y - 6.0), rect.w * if folded { 1.0 } else { 0.7 })
-    };
-    Label {
-        text: fit_name(stream.name, TextStyle::Mono, width),
-        at,
-        anchor: Anchor::Start,
-        style: TextStyle::Mono,
-        tone: Token::Text,
+impl PlacedStream<'_> {
+    /// Returns the stream's name, above its tape or, in a summary, perhaps beside it.
+    fn name(&self, view: StageContext<'_>) -> Label {
+        let rect = self.rect;
+        let beside = view.layout.clusters.get(self.stream.cluster).map_or(0.0, |c| c.beside);
+        let (at, width) = if beside > 0.0 {
+            (Point::new(rect.x - beside, rect.centre().y + 4.0), beside - 6.0)
+        } else {
+            // The sign of a badge always has room.
+            let badge = if self.folded { 0.0 } else { 30.0 };
+            (Point::new(rect.x, rect.y - 6.0), self.right() - rect.x - badge)
+        };
+        let text = fit_name(self.stream.name, TextStyle::Mono, width);
+        Label { text, at, anchor: Anchor::Start, style: TextStyle::Mono, tone: Token::Text }
+    }
+
+    /// Returns the right end of the room above the tape.
+    fn right(&self) -> f64 {
+        self.switch.as_ref().map_or(self.rect.right(), |switch| switch.rect.x - 8.0)
     }
 }
 
 fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_>) -> Tape {
+    let (name, right) = (found.name(view), found.right());
     let PlacedStream { stream, rect, card, switch, .. } = found;
     let entity = Entity::Stream { cluster: stream.cluster, name: Arc::clone(stream.name) };
-    let name = name(view, stream, rect);
-    let right = switch.as_ref().map_or(rect.right(), |switch| switch.rect.x - 8.0);
     let badge = flows::badge(view, stream, rect, &name, right);
-    let beside = name.at.x < rect.x;
     if let Some(badge) = &badge {
         placer.take(badge.rect);
     }
-    let (right, cells_end) = match &badge {
-        Some(badge) if beside && card.is_none() => (right, badge.rect.x - 3.0),
-        Some(badge) => (badge.rect.x - 8.0, rect.right()),
-        None => (right, rect.right()),
+    let right = badge.as_ref().map_or(right, |badge| badge.rect.x - 8.0);
+    let left = right - rect.x - name.rect().w - 14.0;
+    let usage = Usage::of(stream);
+    // On a card, the rows need all the room: how full it is stands above it.
+    let (fullness, inner) = match &usage {
+        Some(usage) if card.is_none() => {
+            let (label, inner) = usage.label(rect);
+            (Some(Fullness { label: Some(label), ..usage.level(rect) }), inner)
+        }
+        usage => (usage.as_ref().map(|usage| usage.level(rect)), rect),
     };
-    let left = if beside { 0.0 } else { right - rect.x - name.rect().w - 14.0 };
     let words = |config: &Arc<StreamConfig>| match (&card, BucketKind::of(config)) {
-        (Some(_), Some(of)) => card_kind(of, config),
+        (Some(_), Some(of)) => card_kind(of, config, usage.as_ref()),
         _ => kind(config),
     };
     let StreamHealth { dark, lost, .. } = stream_health(view.names, stream, view.acked);
@@ -166,8 +163,7 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
     let (card, cells, older, said) = match (card, shown) {
         (Some(drawn), _) => (Some(drawn.card), drawn.cells, None, drawn.said),
         (None, Some(replica)) => {
-            let inner = Rect { w: cells_end - rect.x, ..rect };
-            let (cells, older) = cells(view, stream, replica.stream, lost, inner);
+            let (cells, older) = cells::draw(view, stream, replica.stream, lost, inner);
             (None, cells, older, String::new())
         }
         (None, None) => (None, Vec::new(), None, String::new()),
@@ -188,6 +184,7 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
         dark,
         cells,
         older,
+        fullness,
         badge,
         card,
         switch,
@@ -201,7 +198,13 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
         a11y: String::new(),
     };
     tape.a11y = a11y::stream(view.names, stream, &tape);
+    tape.a11y.extend(usage.map(|usage| format!(", {}", usage.texts[0])));
     tape.a11y.push_str(&said);
+    // The keyboard does not stop at cells.
+    let notes = tape.cells.iter().filter_map(|cell| Some((cell.seq, cell.note.as_ref()?)));
+    let notes: String =
+        notes.map(|(seq, note)| format!("; message {seq}: {}", note.text)).collect();
+    tape.a11y.push_str(&notes);
     tape
 }
 
@@ -220,144 +223,6 @@ pub(super) fn takes(view: StageContext<'_>, stream: &StreamView<'_>, rect: Rect)
     })
 }
 
-/// Returns the newest cells that fit, and the number of messages before them. Those after the last one are
-/// not in the stream: they are only in a log so far, or lost.
-fn cells(
-    view: StageContext<'_>,
-    owner: &StreamView<'_>,
-    stream: &Stream,
-    lost: u64,
-    rect: Rect,
-) -> (Vec<Cell>, Option<Label>) {
-    let state = stream_content::state(stream);
-    let (rivals, mut in_log, mut unstored) = (rivals(owner), 0, 0_u64);
-    for replica in &owner.replicas {
-        let held = stream_content::held_until(replica);
-        let leads = rivals.iter().any(|(server, _)| *server == replica.server);
-        if leads && !std::ptr::eq(replica.stream, stream) {
-            // Of two leaders, one has messages that the stream will never get.
-            unstored = unstored.saturating_add(held.saturating_sub(last_seq(replica.stream)));
-        } else {
-            in_log = in_log.max(held);
-        }
-    }
-    let last = state.last_seq.saturating_add(lost).max(in_log);
-    let end = last.saturating_add(unstored);
-    if end == 0 {
-        return (Vec::new(), None);
-    }
-    let digits = end.to_string();
-    let w = (TextStyle::Mono.width(&digits) + 8.0).max(22.0);
-    let fits = |room: f64| ((room - 6.0 + 3.0) / (w + 3.0)).max(1.0) as u64;
-    // An emptied stream still shows its last sequence.
-    let first = state.first_seq.min(state.last_seq).max(1);
-    let total = (end - first).saturating_add(1);
-    let mut x = rect.x + 3.0;
-    let mut shown = fits(rect.w);
-    let mut older = None;
-    if total > shown {
-        let text = |left: u64| format!("+{}", grouped(left));
-        let reserve = TextStyle::SmallMono.width(&text(total)) + 10.0;
-        shown = fits(rect.w - reserve);
-        let from = end.saturating_sub(shown).saturating_add(1);
-        let newer = (from..=state.last_seq)
-            .filter(|seq| stream_content::get(stream, *seq).is_some())
-            .count() as u64;
-        x += reserve;
-        older = Some(Label {
-            text: text(state.messages.saturating_sub(newer)),
-            at: Point::new(rect.x + reserve / 2.0 + 2.0, rect.y + rect.h / 2.0 + 4.0),
-            anchor: Anchor::Middle,
-            style: TextStyle::SmallMono,
-            tone: Token::Muted,
-        });
-    }
-    let from = end.saturating_sub(shown - 1).max(first);
-    let origins = flows::origins(view, owner);
-    let cells = (from..=end)
-        .enumerate()
-        .map(|(n, seq)| {
-            let place = Rect::new(x + n as f64 * (w + 3.0), rect.y + 3.0, w, rect.h - 6.0);
-            let message = stream_content::get(stream, seq);
-            let mut cell = cell(view, owner, seq, message, place);
-            if seq > last {
-                cell.kind = CellKind::Appended;
-                (cell.tone, cell.label.text) = (Token::Text, String::new());
-                cell.a11y = "a message in the log of a leader without a majority".to_owned();
-            } else if seq > in_log {
-                (cell.kind, cell.label.tone) = (CellKind::Lost, Token::Fault);
-                cell.a11y = format!("sequence {seq}, acknowledged and lost");
-            } else if seq > state.last_seq {
-                cell.kind = CellKind::Appended;
-                (cell.tone, cell.label.tone) = (Token::Text, Token::Text);
-                cell.a11y = format!("sequence {seq}, in a log, not stored yet");
-            }
-            if cell.kind == CellKind::Live
-                && message.is_some_and(|message| flows::is_retained(&origins, message))
-            {
-                cell.kind = CellKind::Retained;
-                cell.a11y.push_str(", which its origin has no more");
-            }
-            let mut damaged =
-                owner.replicas.iter().filter(|r| stream_content::is_damaged(r.stream, seq));
-            if let Some(replica) = damaged.next() {
-                cell.kind = CellKind::Damaged;
-                let server = view.names.name(replica.server);
-                cell.a11y.push_str(&format!(", which {server} cannot read on its disk"));
-            }
-            cell
-        })
-        .collect();
-    (cells, older)
-}
-
-fn cell(
-    view: StageContext<'_>,
-    stream: &StreamView<'_>,
-    seq: u64,
-    message: Option<&Arc<StoredMessage>>,
-    rect: Rect,
-) -> Cell {
-    let kind = match message {
-        None => CellKind::Gap,
-        Some(message) if is_tombstone(message) => CellKind::Tombstone,
-        Some(_) => CellKind::Live,
-    };
-    let entity = Entity::Message { cluster: stream.cluster, stream: Arc::clone(stream.name), seq };
-    let subject = message.map_or_else(String::new, |message| message.subject.to_string());
-    let tone = match kind {
-        CellKind::Gap => Token::Line,
-        _ => Token::of_subject(&subject),
-    };
-    Cell {
-        selected: view.selected.is_focus(&entity),
-        entity,
-        seq,
-        rect,
-        kind,
-        label: Label {
-            text: seq.to_string(),
-            at: Point::new(rect.centre().x, rect.centre().y + 4.0),
-            anchor: Anchor::Middle,
-            style: TextStyle::Mono,
-            tone: match kind {
-                CellKind::Live | CellKind::Retained => Token::OnMark,
-                CellKind::Gap => Token::Faint,
-                _ => Token::Text,
-            },
-        },
-        a11y: match message {
-            None => format!("sequence {seq}, removed"),
-            Some(message) => {
-                let bytes = count(message.payload.len() as u64, "byte");
-                format!("sequence {seq}, {subject}, {bytes}")
-            }
-        },
-        subject,
-        tone,
-    }
-}
-
 /// Returns the colour of a stream, by its kind.
 pub(in crate::view) fn tone(config: &StreamConfig) -> Token {
     if config.name.starts_with("KV_") {
@@ -374,11 +239,12 @@ pub(in crate::view) fn tone(config: &StreamConfig) -> Token {
 }
 
 /// Describes a bucket or store: "history 5 · TTL 30 s · R3".
-fn card_kind(of: BucketKind<'_>, config: &StreamConfig) -> String {
+fn card_kind(of: BucketKind<'_>, config: &StreamConfig, usage: Option<&Usage>) -> String {
     let mut words = vec![of.word().to_owned()];
     if let (BucketKind::Bucket(_), history @ 1..) = (of, config.max_msgs_per_subject) {
         words = vec![format!("history {history}")];
     }
+    words.extend(usage.map(|usage| usage.texts[0].clone()));
     if let Some(age) = config.max_age() {
         words.push(format!("TTL {}", brief(age)));
     }

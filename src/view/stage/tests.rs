@@ -162,26 +162,6 @@ fn streams_and_apps_of_another_branch_keep_no_place() {
 }
 
 #[test]
-fn a_selected_stream_is_drawn_whatever_room_there_is() {
-    let mut player = player(one_order());
-    let hints = LayoutHints { width: 390.0, height: 220.0, ..LayoutHints::default() };
-    player.dispatch(PlayerCommand::SetHints(hints));
-    let drawn = |player: &mut Player| -> Vec<String> {
-        player.view_model().stage.tapes.iter().map(|tape| tape.name.text.clone()).collect()
-    };
-    assert_eq!(drawn(&mut player), ["ORDERS"]);
-    for name in ["A", "B", "C", "D"] {
-        create(&mut player, name);
-    }
-    assert_eq!(drawn(&mut player), ["A", "B", "ORDERS"]);
-    for (name, expected) in [("D", "D"), ("A", "D"), ("C", "C"), ("B", "B")] {
-        let stream = Entity::Stream { cluster: 0, name: name.into() };
-        player.dispatch(PlayerCommand::Select(Some(stream)));
-        assert_eq!(drawn(&mut player), ["A", expected, "ORDERS"], "{name} is selected");
-    }
-}
-
-#[test]
 fn a_message_that_is_rejected_is_red_and_a_cross() {
     use crate::view::{Class, Symbol, Token};
     let mut player = player(config_bucket());

@@ -21,7 +21,7 @@ fn no_label_runs_over_another_at_any_hop_and_size() {
         for hop in 0..40 {
             let model = player.view_model();
             let case = format!("{width} x {height}, hop {hop}");
-            assert_eq!((model.stage.view.w, model.stage.view.h), (width, height), "{case}");
+            assert_eq!(model.stage.view, model.stage.window, "{case}");
             no_overlap(&labels(&model), &case);
             player.dispatch(PlayerCommand::HopForward);
             while matches!(player.playback.mode(), Mode::Run(_)) {

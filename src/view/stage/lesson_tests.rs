@@ -1,0 +1,196 @@
+//! What must hold on the stage of every scene, lesson and demonstration, and what some of them must show.
+
+use super::*;
+use crate::client::Call;
+use crate::client::object::{Content, Op};
+use crate::lesson::Lesson;
+use crate::view::model::lesson::{LessonItem, NextStep};
+use crate::view::model::{AppIcon, LinkKind, Rect};
+use crate::view::{LessonCommand, Player, PlayerCommand};
+use crate::world::{Input, scenes};
+
+/// The stage of the sandbox, of a lesson, and of a phone.
+const SIZES: [(f64, f64); 3] = [(1280.0, 480.0), (860.0, 520.0), (390.0, 300.0)];
+
+fn slots(world: &World) -> Slots {
+    Slots::new(world.topology().clusters.iter().map(|cluster| cluster.servers.len()))
+}
+
+fn hints((width, height): (f64, f64)) -> LayoutHints {
+    LayoutHints { width, height, ..LayoutHints::default() }
+}
+
+fn drawn(world: &World, size: (f64, f64)) -> Stage {
+    build(world, &mut slots(world), hints(size), None, None, &[])
+}
+
+/// Plays a lesson, and calls `check` wherever it rests.
+fn play(file: &str, mut check: impl FnMut(&World)) {
+    let text = std::fs::read_to_string(format!("{}/{file}", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let mut player = Player::for_lesson(Arc::new(Lesson::parse(file, &text).unwrap())).unwrap();
+    loop {
+        while player.tick(5_000.0) {}
+        check(player.world());
+        let panel = player.view_model().lesson.unwrap();
+        let question = panel.items.iter().rev().find_map(|item| match item {
+            LessonItem::Ask(ask) => Some(ask.item),
+            _ => None,
+        });
+        player.dispatch(PlayerCommand::Lesson(match panel.next {
+            NextStep::Choose => LessonCommand::Choose(question.unwrap(), Some(0)),
+            NextStep::Do => LessonCommand::DoIt,
+            NextStep::Next => LessonCommand::Next,
+            NextStep::End => return,
+            NextStep::Engine => panic!("{file} rests without a reason"),
+        }));
+    }
+}
+
+/// Returns the things that have a place of their own, each with that place.
+fn places(stage: &Stage) -> Vec<(Entity, Rect)> {
+    let at = |at: Point| Rect::new(at.x, at.y, 0.0, 0.0);
+    let mut all: Vec<(Entity, Rect)> = Vec::new();
+    all.extend(stage.clusters.iter().map(|part| (part.entity.clone(), part.rect)));
+    all.extend(stage.servers.iter().map(|part| (part.entity.clone(), part.rect())));
+    all.extend(stage.apps.iter().map(|part| (part.entity.clone(), part.rect)));
+    all.extend(stage.links.iter().map(|part| (part.entity.clone(), at(part.point(0.3)))));
+    for tape in &stage.tapes {
+        all.push((tape.entity.clone(), tape.rect));
+        all.extend(tape.cells.last().map(|part| (part.entity.clone(), part.rect)));
+        all.extend(tape.consumers.iter().map(|part| (part.entity.clone(), at(part.at))));
+    }
+    all
+}
+
+fn check_names_and_selection(world: &World, size: (f64, f64), case: &str) {
+    let slots = &mut slots(world);
+    let stage = build(world, slots, hints(size), None, None, &[]);
+    let apps: Vec<&str> = Names::new(world).apps().map(|app| world.short_name(app)).collect();
+    assert_eq!(stage.apps.iter().map(|app| &app.name.text).collect::<Vec<_>>(), apps, "{case}");
+    let mut streams: Vec<&str> = world.streams().iter().map(|stream| &**stream.name).collect();
+    let mut named: Vec<&str> = stage.tapes.iter().map(|tape| tape.name.text.as_str()).collect();
+    streams.sort();
+    named.sort();
+    assert_eq!(named, streams, "{case}");
+    let before = places(&stage);
+    let flows = stage.flows.iter().map(|flow| &flow.entity);
+    for thing in before.iter().map(|(thing, _)| thing).chain(flows) {
+        let after = build(world, slots, hints(size), Some(thing), Some(thing), &[]);
+        assert_eq!((after.view, after.window), (stage.view, stage.window), "{case}: {thing:?}");
+        assert_eq!(places(&after), before, "{case}: {thing:?}");
+    }
+}
+
+#[test]
+fn in_every_scene_all_things_have_their_names_and_stay_in_place_when_selected() {
+    for scene in scenes::ALL {
+        let world = World::new((scene.topology)()).unwrap();
+        for size in SIZES {
+            check_names_and_selection(&world, size, &format!("{} at {size:?}", scene.name));
+        }
+    }
+}
+
+#[test]
+fn in_every_lesson_all_things_have_their_names_and_stay_in_place_when_selected() {
+    for folder in ["lessons", "demos"] {
+        for entry in std::fs::read_dir(format!("{}/{folder}", env!("CARGO_MANIFEST_DIR"))).unwrap()
+        {
+            let file = format!("{folder}/{}", entry.unwrap().file_name().display());
+            let mut sizes = SIZES.into_iter().cycle();
+            if file.ends_with(".md") {
+                play(&file, |world| {
+                    let size = sizes.next().unwrap();
+                    check_names_and_selection(world, size, &format!("{file} at {size:?}"));
+                });
+            }
+        }
+    }
+}
+
+#[test]
+fn only_the_candidate_that_leads_has_a_crown_and_no_wire_crosses_a_server() {
+    let mut leaders = 0;
+    play("lessons/11-electing-a-leader.md", |world| {
+        for stage in SIZES[..2].iter().map(|size| drawn(world, *size)) {
+            assert!(stage.apps.iter().all(|app| (app.icon == AppIcon::Leader) == app.leads));
+            leaders += stage.apps.iter().filter(|app| app.leads).count();
+            for wire in stage.links.iter().filter(|link| link.kind == LinkKind::Access) {
+                for hex in stage.servers.iter().filter(|hex| !wire.ends.contains(&hex.process)) {
+                    let mut way = (0..50).map(|n| wire.point(f64::from(n) / 50.0));
+                    let crosses =
+                        way.any(|at| hex.rect().contains(&Rect::new(at.x, at.y, 0.0, 0.0)));
+                    assert!(!crosses, "{} over {}", wire.a11y, hex.a11y);
+                }
+            }
+        }
+    });
+    assert!(leaders > 0);
+}
+
+#[test]
+fn a_full_stream_looks_full_and_says_so() {
+    play("demos/full-stream.md", |world| {
+        for tape in drawn(world, SIZES[0]).tapes {
+            let fullness = tape.fullness.unwrap();
+            assert_eq!(fullness.level, tape.rect);
+            assert_eq!(fullness.label.unwrap().text, "full: 3 of 3 messages");
+            assert!(tape.a11y.contains("full: 3 of 3 messages"));
+            assert!(tape.cells.iter().map(|cell| cell.rect.w).sum::<f64>() > 0.75 * tape.rect.w);
+        }
+    });
+}
+
+/// Returns the notes on the cells wherever a demonstration rests.
+fn notes(file: &str) -> Vec<(u64, String)> {
+    let mut notes = Vec::new();
+    play(file, |world| {
+        let cells = drawn(world, SIZES[2]).tapes.into_iter().flat_map(|tape| tape.cells);
+        notes.extend(cells.filter_map(|cell| Some((cell.seq, cell.note?.text))));
+    });
+    notes.dedup();
+    notes
+}
+
+#[test]
+fn the_poison_task_shows_its_deliveries_also_after_the_consumer_gave_up() {
+    assert_eq!(notes("demos/poison-task.md").last(), Some(&(1, "3 deliveries".to_owned())));
+}
+
+#[test]
+fn keys_values_and_objects_keep_their_names_among_many_streams() {
+    let mut player = Player::new(World::new(scenes::one_order()).unwrap());
+    let mut call = |call: Call| {
+        player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
+        player.dispatch(PlayerCommand::RunToIdle);
+        while player.tick(5_000.0) {}
+    };
+    for (name, more) in [
+        ("KV_config", r#""subjects":["$KV.config.>"],"max_msgs_per_subject":5"#),
+        ("OBJ_files", r#""subjects":["$O.files.C.>","$O.files.M.>"],"allow_rollup_hdrs":true"#),
+        ("TASKS", r#""retention":"workqueue""#),
+    ] {
+        let subject = format!("$JS.API.STREAM.CREATE.{name}");
+        call(Call::Api { subject, body: format!(r#"{{"name":"{name}",{more}}}"#) });
+    }
+    for n in 0..8 {
+        let message = crate::client::Draft {
+            subject: format!("$KV.config.key{n}"),
+            text: format!("value{n}"),
+            ..Default::default()
+        };
+        call(Call::JsPublish { message, count: 1, retries: 0 });
+    }
+    call(Call::Object(
+        Op::put("files", "reports/summary.pdf", Content::Text("Hello".into())).into(),
+    ));
+    for size in SIZES.into_iter().chain([(1280.0, 260.0)]) {
+        let stage = drawn(player.world(), size);
+        let rows = stage.tapes.iter().flat_map(|tape| &tape.card).flat_map(|card| &card.rows);
+        let words: Vec<&str> =
+            rows.flat_map(|row| &row.words).map(|word| word.text.as_str()).collect();
+        for word in ["key0", "value0", "key7", "value7", "reports/summary.pdf"] {
+            assert!(words.contains(&word), "{size:?}: {word} is not in {words:?}");
+        }
+    }
+}
