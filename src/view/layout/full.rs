@@ -76,7 +76,8 @@ pub(super) fn grid(
         };
         // There is room for a few streams whether they exist or not, so that a new one moves nothing.
         let inner = panel_h - kept - HEAD;
-        let streams = streams.max(((inner - RING) / PITCH).floor().min(3.0) * PITCH);
+        let fit = |servers: f64, most: f64| ((inner - servers) / PITCH).floor().min(most) * PITCH;
+        let streams = streams.max(fit(RING, 3.0)).max(fit(SERVERS, 2.0));
         // A row that is not full is centred.
         let missing = (columns - members.len()) as f64;
         let indent = area.x + pad + missing * (cell_w + gap) / 2.0;

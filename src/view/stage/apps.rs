@@ -135,7 +135,7 @@ fn on_edge(rect: Rect, others: &[Rect], text: &str) -> Pill {
     let at = |y: f64| plate(Point::new(rect.centre().x, y), text, Token::Fault);
     let below = at(rect.bottom() + 5.0);
     let is_covered = others.iter().any(|other| *other != rect && other.overlaps(&below.rect));
-    if is_covered { at(rect.y - 3.0) } else { below }
+    if is_covered { at(rect.y - 1.0) } else { below }
 }
 
 /// Returns its icon.
