@@ -208,7 +208,7 @@ fn what_is_wrong_is_told_with_file_and_line_and_what_would_be_right() {
         ("latency:\n", "links:\n  us-east x: 4ms\nlatency:\n", 10, "there is no cluster"),
         ("us-east: 1ms", "us-west: 1ms", 10, "there are us-east"),
         ("publisher subject", "printer subject", 13, "there are publisher"),
-        ("queue=ears", "crew=ears", 14, "expected `running` or `source`"),
+        ("queue=ears", "crew=ears", 14, "it has running, source, subject, queue"),
         ("stream add ORDERS", "stream ad ORDERS", 16, "expected command"),
         ("## First", "# First", 19, "begins with ##"),
         ("## First\n", "\n", 21, "before the first step"),
