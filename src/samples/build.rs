@@ -320,9 +320,7 @@ fn last_value(store: &MessageStore, subject: &str) -> Option<String> {
 fn stored_meta(world: &World, cluster: &str, store: &str, name: &str) -> Option<ObjectMeta> {
     let view = world.stream(world.cluster_index(cluster)?, &objects::name::stream(store))?;
     let message = view.best()?.stream.store().last_of(&objects::name::meta(store, name))?;
-    // nats-py knows no metadata, and only it reads headers that are not lists.
-    let read = |dialect| ObjectInfo::read(&message.payload, dialect).ok();
-    let info = read(Dialect::Go).or_else(|| read(Dialect::Python))?;
+    let info = ObjectInfo::read(&message.payload, Dialect::Python).ok()?;
     Some(ObjectMeta {
         headers: info.header_lines(),
         max_chunk_size: info.options.map(|options| options.max_chunk_size),
