@@ -12,7 +12,7 @@ const CLOSEST: f64 = 4.0;
 /// The space around a thing that is brought into view.
 const MARGIN: f64 = 24.0;
 /// The part of the picture that may be hidden at an edge without a sign: it is only the margin.
-const SLACK: f64 = 4.0;
+const SLACK: f64 = 10.0;
 
 /// What the user wants to see. It outlasts changes of the picture and the window; [`Camera::on`] applies
 /// their limits.

@@ -83,9 +83,7 @@ impl Layout {
         let usual = foldable && is_crowded(&all, stage);
         let folded: Vec<bool> =
             all.iter().map(|one| foldable && one.folded.unwrap_or(usual)).collect();
-        let at = |scale: f64| {
-            Self::at(&all, &folded, Rect { w: stage.w / scale, h: stage.h / scale, ..stage })
-        };
+        let at = |scale: f64| Self::at(&all, &folded, stage, scale);
         let scales =
             std::iter::successors(Some(scale(all.len(), stage)), |scale| Some(scale - SMALLER));
         let mut larger = scales.take_while(|scale| *scale > 1.0).map(at);
@@ -97,11 +95,14 @@ impl Layout {
         layout
     }
 
-    /// Returns the first arrangement that fits into a window, or else the one that exceeds it least.
-    fn at(all: &[&ClusterSlots], folded: &[bool], window: Rect) -> Self {
+    /// Returns the first arrangement that fits the stage at a scale, or else the one that exceeds it least.
+    fn at(all: &[&ClusterSlots], folded: &[bool], stage: Rect, scale: f64) -> Self {
+        let window = Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
         let (columns, place): (&[usize], Grid) = match all.len() {
             0 | 1 => (&[1, 2, 3], full::grid),
             _ if !folded.contains(&true) => (&[1], full::grid),
+            // Four in a row hide the links of a hub: it is better to draw everything smaller.
+            _ if !folded.contains(&false) && scale > 1.0 => (&[3], summary::grid),
             _ if !folded.contains(&false) => (&[3, 4], summary::grid),
             _ => return Self::around(mixed(all, folded, window), window),
         };

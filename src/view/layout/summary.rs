@@ -81,7 +81,7 @@ fn place(places: &ClusterSlots, panel: Rect) -> ClusterLayout {
     let mut apps = Vec::new();
     for (name, side) in &places.apps {
         // A publisher has a button.
-        let w = (TextStyle::Name.width(name) + if *side == Side::Left { 38.0 } else { 15.0 })
+        let w = (TextStyle::Name.width(name) + if *side == Side::Left { 37.0 } else { 15.0 })
             .min(inner);
         if x + w > inner {
             (x, y) = (0.0, y + APP + APPS_APART);

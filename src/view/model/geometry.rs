@@ -177,7 +177,11 @@ impl TextStyle {
 
     /// Returns the estimated width of a text; rather too wide than too narrow.
     pub fn width(self, text: &str) -> f64 {
-        let em = if self.is_mono() { 0.61 } else { 0.57 };
+        let em = match self {
+            Self::Mono | Self::SmallMono => 0.61,
+            Self::Name => 0.65,
+            Self::Title | Self::Small => 0.57,
+        };
         text.chars().count() as f64 * self.size() * em
     }
 }

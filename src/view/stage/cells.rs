@@ -147,8 +147,15 @@ fn note(
     seq: u64,
     deliveries: &BTreeMap<u64, u64>,
 ) -> Option<String> {
-    let _ = (view, owner);
-    deliveries.get(&seq).map(|times| format!("{times} deliveries"))
+    let own = view
+        .duplicates
+        .iter()
+        .filter(|one| one.cluster == owner.cluster && one.stream == *owner.name);
+    let mut copies = own.filter_map(|one| one.seqs.split_first());
+    let same =
+        copies.find(|(_, later)| later.contains(&seq)).map(|(first, _)| format!("same as {first}"));
+    let again = deliveries.get(&seq).map(|times| format!("{times} deliveries"));
+    same.into_iter().chain(again).reduce(|same, again| format!("{same}, {again}"))
 }
 
 /// Writes a note after a cell's number, which has this width.

@@ -66,7 +66,10 @@ pub(super) fn draw(
         let watcher = watcher.map(|watcher| watcher.text(view.names));
         let name = watcher.or_else(|| feeds(consumer)).unwrap_or_else(|| consumer.name.to_string());
         let short = name.split_once(" in ").map_or(name.as_str(), |(short, _)| short);
-        let texts = [words(&name, &mark, info.as_ref()), short.to_owned()];
+        let texts = match takes(view, consumer) {
+            Some(takes) => [format!("{short}: {takes}"), takes],
+            None => [words(&name, &mark, info.as_ref()), short.to_owned()],
+        };
         marks.push((mark, texts));
         placer.take(Rect::new(x - 5.0, at.y, 10.0, 10.0));
     }
@@ -161,6 +164,19 @@ pub(super) fn watchers(
 /// Describes the consumer of a mirror or source: "feeds GLOBAL in analytics".
 fn feeds(consumer: &ConsumerView<'_>) -> Option<String> {
     consumer.serves().map(|stream| format!("feeds {stream}"))
+}
+
+/// Returns the filter and the transforms of the mirror or source that a consumer serves, if it has any. The
+/// line between the streams seldom has room for them.
+fn takes(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
+    let served = consumer.serves()?;
+    let mut flows = view.flows.iter().filter(|flow| {
+        flow.origin_cluster == Some(consumer.cluster)
+            && *flow.source.name == **consumer.stream
+            && served.split(' ').any(|word| *word == **flow.stream)
+    });
+    // Of several flows between streams of the same names, it cannot tell which one is its own.
+    flows.next().filter(|_| flows.next().is_none())?.takes()
 }
 
 /// Returns the place on the tape of a consumer whose next sequence is this one.

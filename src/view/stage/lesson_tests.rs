@@ -194,3 +194,24 @@ fn keys_values_and_objects_keep_their_names_among_many_streams() {
         }
     }
 }
+
+#[test]
+fn the_second_copy_of_a_message_names_the_first() {
+    let notes = notes("demos/duplicate-after-a-timeout.md");
+    let [(seq, note)] = notes.as_slice() else { panic!("{notes:?}") };
+    assert_eq!(*note, format!("same as {}", seq - 1));
+}
+
+#[test]
+fn a_transform_is_named_however_low_the_stage_is() {
+    let mut named = [0, 0];
+    play("lessons/18-collision-and-transform.md", |world| {
+        for (height, named) in [470.0, 240.0].into_iter().zip(&mut named) {
+            let marks =
+                drawn(world, (845.0, height)).tapes.into_iter().flat_map(|tape| tape.consumers);
+            let labels = marks.filter_map(|mark| mark.label);
+            *named += labels.filter(|label| label.text.ends_with("orders.> → us.orders.>")).count();
+        }
+    });
+    assert!(named[0] >= 2 && named[0] == named[1], "{named:?}");
+}

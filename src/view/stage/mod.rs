@@ -23,6 +23,7 @@ mod tests;
 use std::sync::Arc;
 
 use crate::kernel::ProcState;
+use crate::world::results::Duplicate;
 use crate::world::{Fault, StreamView, World};
 
 use super::base::entity::Entity;
@@ -54,6 +55,8 @@ pub(super) struct StageContext<'a> {
     pub(super) flows: &'a [Flow<'a>],
     /// The active faults.
     pub(super) faults: &'a [Fault],
+    /// The messages that are stored twice.
+    duplicates: &'a [Duplicate],
     /// The latest acknowledged messages.
     acked: &'a [stream_health::Acked],
 }
@@ -108,6 +111,7 @@ pub fn build(
         streams,
         flows,
         faults,
+        duplicates: &world.duplicates(),
         acked,
     };
 

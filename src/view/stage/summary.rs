@@ -124,18 +124,19 @@ pub(super) fn line(
     let amount = usage.as_ref().map_or_else(|| grouped(messages), |usage| usage.texts[1].clone());
     let (said, tone) = flows::status_texts(view, stream).unwrap_or((Vec::new(), Token::Faint));
     let wrong = said.first().is_some_and(|said| *said != FlowState::InStep.word());
+    let contents = contents(stream);
     let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
     // What is wrong matters more than the number of messages; the longest text that fits says it.
     let mut texts = said.iter().filter(|_| wrong).cloned();
     let (text, tone) = match texts.find(|text| style.width(text) < rect.w * 0.8) {
         Some(text) => (text, tone),
-        None if is_mirror => (format!("mirror · {amount}"), Token::Muted),
+        None if is_mirror && contents.is_none() => (format!("mirror · {amount}"), Token::Muted),
         None => (amount, Token::Muted),
     };
     let status =
         Label { text, at: Point::new(rect.right() - 5.0, y), anchor: Anchor::End, style, tone };
     let right = status.rect().x - 8.0;
-    let contents = contents(stream).map(|text| Label {
+    let contents = contents.map(|text| Label {
         text: fit(&text, style, right - rect.x - 6.0),
         at: Point::new(rect.x + 6.0, y),
         anchor: Anchor::Start,
