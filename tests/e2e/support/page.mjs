@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { startHost } from "./host.mjs";
 import { assertClean, launch, newPage, started } from "./browser.mjs";
 
-/** Returns a function that opens pages, on one host and in one browser; give it node's `before` and `after`. */
+/** Returns a function that opens pages, on one host and in one browser. Takes node's `before` and `after`. */
 export function opener({ before, after }) {
   const shared = {};
   before(async () => {
@@ -45,58 +45,138 @@ export const caption = (page) => page.getByTestId("caption").locator(".caption__
 export const clock = (page) => page.getByTestId("clock").innerText();
 export const button = (page, name) => page.getByRole("button", { name, exact: true }).first();
 export const cells = (page) => page.locator(".cell.live").count();
+export const timeline = (page) => page.getByRole("slider", { name: "Timeline" });
+/** The console's output. It exists only while its tab is open. */
 export const output = (page) => page.getByTestId("console-output");
-export const inspector = (page) => page.locator("aside.right");
+/** The inspector. It exists only while something is selected. */
+export const inspector = (page) => page.locator("aside.inspector");
 
-/** The clock in seconds. */
+/** Returns the exact sentence for the latest hop, while one goes from hop to hop. */
+export async function details(page) {
+  // The page leaves it out where it is the same as the caption.
+  const exact = page.getByTestId("details");
+  return (await exact.count()) > 0 ? exact.innerText() : caption(page);
+}
+
+/** Returns the clock in seconds. */
 export async function seconds(page) {
-  const [minutes, rest] = (await clock(page)).replace(/\s/g, "").match(/(\d+):([\d.]+)/).slice(1);
-  const [whole, millis = "0", micros = "0"] = rest.split(".");
-  return Number(minutes) * 60 + Number(whole) + Number(millis) / 1e3 + Number(micros) / 1e6;
+  const [minutes, rest] = (await clock(page)).match(/(\d+):([\d.]+)/).slice(1);
+  return Number(minutes) * 60 + Number(rest);
 }
 
-/** Which step of how many one is at. */
-export async function hop(page) {
-  const text = await page.getByTestId("scrub").getAttribute("aria-valuetext");
-  return text.match(/hop (\d+) of (\d+)/).slice(1).map(Number);
-}
+/** Waits until the page has drawn, and has done what it put off until then. */
+export const drawn = (page) =>
+  page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 
-/** Waits until the page rests: nothing plays or runs. */
+/** Waits until the page rests: nothing plays or runs. Running applications never rest: see `pause`. */
 export async function rest(page) {
-  await page.waitForFunction(() => {
-    const play = document.querySelector('[data-testid="play"]');
-    return play?.getAttribute("aria-label") === "Play" && !document.querySelector(".busy");
-  });
+  await page.locator('[data-testid="playback"]:not([data-busy])').waitFor({ state: "attached" });
 }
 
-/** Runs until nothing is open, and rests. */
-export async function run(page) {
-  await page.getByRole("button", { name: "Run until nothing is open" }).click();
+/** Pauses if something plays, and rests. */
+export async function pause(page) {
+  // In one go, because playback may end between a look and a click, which would then start it.
+  await page.evaluate(() => document.querySelector('[data-testid="play"][aria-label="Pause"]')?.click());
   await rest(page);
 }
+
+const MENUS = {
+  Add: ".popover.add",
+  Faults: ".popover.fault-list",
+  More: ".popover.more",
+  Playback: ".popover.playback__menu",
+};
+
+/** Opens the menu "Add", "Faults", "More" (the header's ⋯) or "Playback" (the bar's); returns its panel. */
+export async function openMenu(page, name) {
+  const menu = page.locator(MENUS[name]);
+  if (!(await menu.evaluate((element) => element.open))) await menu.locator("> summary").click();
+  return menu.locator("> .popover__panel");
+}
+
+/** Closes a menu if it is open. */
+export async function closeMenu(page, name) {
+  const menu = page.locator(MENUS[name]);
+  if (await menu.evaluate((element) => element.open)) await menu.locator("> summary").press("Escape");
+}
+
+/** Presses a button of a menu, given by its whole name or a pattern, and leaves the menu closed. */
+async function choose(page, menu, name) {
+  await button(await openMenu(page, menu), name).click();
+  await closeMenu(page, menu);
+}
+
+/** Chooses from the menu Add, by an entry's title (without the words below it) or a pattern. */
+export async function add(page, title) {
+  const menu = await openMenu(page, "Add");
+  const name = page.getByText(title, { exact: true });
+  await menu.getByRole("button").filter({ has: name }).first().click();
+}
+
+/** Chooses from the menu Faults. `target` is the name of the server or application to break. */
+export async function fault(page, name, target) {
+  if (target) await (await openMenu(page, "Faults")).getByLabel("Break one thing").selectOption(target);
+  await choose(page, "Faults", name);
+}
+
+/** Chooses from the header's ⋯ menu. */
+export const more = (page, name) => choose(page, "More", name);
+
+/** Chooses from the menu of the playback bar, and rests. */
+export async function playback(page, name) {
+  await choose(page, "Playback", name);
+  await rest(page);
+}
+
+/** Opens a tab of the drawer, unless it is open, and returns its panel. */
+export async function openTab(page, name) {
+  const drawer = page.getByRole("region", { name: "Drawer" });
+  const tab = drawer.getByRole("tab", { name, exact: true });
+  if ((await tab.getAttribute("aria-selected")) !== "true") {
+    await tab.click();
+    await drawn(page);
+  }
+  return drawer.getByRole("tabpanel", { name, exact: true });
+}
+
+/** Presses a key on the timeline, and rests. */
+async function seek(page, key) {
+  await timeline(page).press(key);
+  await rest(page);
+}
+
+export const toBeginning = (page) => seek(page, "Home");
+export const toEnd = (page) => seek(page, "End");
+export const hopBack = (page) => seek(page, "Shift+ArrowLeft");
+/** Goes on by one hop. From then on, the effects of a click wait for further hops; a typed line ends that. */
+export const hopForward = (page) => seek(page, "Shift+ArrowRight");
+export const undo = (page) => playback(page, "Undo the last thing done");
+
+/** Runs until every request is answered, without showing the way there, and rests. */
+export const run = (page) => playback(page, "every request is answered");
 
 /** Publishes one order from the application checkout and waits until it is stored. */
 export async function publishAndRest(page) {
   const before = await cells(page);
   await page.getByTestId("publish").click();
-  await page.getByRole("button", { name: "Run until nothing is open" }).click();
-  await page.waitForFunction((n) => document.querySelectorAll(".cell.live").length > n, before);
+  await run(page);
+  await page.locator(".cell.live").nth(before).waitFor({ state: "attached" });
+}
+
+/** Publishes one order, and stays at the moment at which it is sent, to follow it hop by hop. */
+export async function publishAndFollow(page) {
+  await toEnd(page);
+  await hopForward(page);
+  await page.getByTestId("publish").click();
   await rest(page);
 }
 
-/** Types a line into the console. */
+/** Types a line into the console, which it opens if need be. */
 export async function type(page, line) {
+  await openTab(page, "Console");
   const input = page.locator("#console-input");
   await input.fill(line);
   await input.press("Enter");
-}
-
-/** Types a line, which is answered at once, and goes back to before that, to follow it step by step. */
-export async function typeAndFollow(page, line) {
-  await type(page, line);
-  await page.locator("#console-input").press("Escape");
-  await rest(page);
-  await button(page, "Undo the last thing done").click();
 }
 
 /** Types a line and runs until it is done. */
@@ -105,13 +185,18 @@ export async function enter(page, line) {
   await run(page);
 }
 
-/** Steps forward until the caption says something, at most so often; the captions on the way. */
+/** Does the same, and goes back to before the line, to follow it hop by hop. */
+export async function typeAndFollow(page, line) {
+  await enter(page, line);
+  await undo(page);
+}
+
+/** Goes on hop by hop until the exact sentence matches, at most so often. Returns all sentences. */
 export async function stepUntil(page, pattern, most = 60) {
   const said = [];
-  for (let n = 0; n < most; n += 1) {
-    await button(page, "One hop forward").click();
-    await rest(page);
-    said.push(await caption(page));
+  while (said.length < most) {
+    await hopForward(page);
+    said.push(await details(page));
     if (pattern.test(said.at(-1))) return said;
   }
   throw new Error(`never said ${pattern}:\n${said.join("\n")}`);
