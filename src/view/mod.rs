@@ -6,7 +6,8 @@
 //! ever flows back into the engine.
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
-//! `camera`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`, `inspect`, `lesson_panel`, `player`.
+//! `camera`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`, `inspect`, `lesson_panel`,
+//! `results`, `player`.
 
 pub mod actions;
 pub mod base;
@@ -20,6 +21,7 @@ mod lesson_panel;
 pub mod model;
 pub mod player;
 pub mod query;
+pub mod results;
 pub mod shapes;
 pub mod stage;
 

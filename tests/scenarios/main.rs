@@ -23,6 +23,7 @@ mod machine_faults;
 mod mirrors;
 mod objects;
 mod placement;
+mod results;
 mod streams;
 mod two_regions;
 mod whole_picture;

@@ -24,6 +24,7 @@ mod mirrors;
 mod plan;
 mod power;
 mod queue;
+mod recount;
 mod replicas;
 mod seeds;
 mod storm;
@@ -33,12 +34,14 @@ use std::collections::BTreeMap;
 
 use fault_counts::KINDS;
 use plan::Plan;
+use recount::Recount;
 use seeds::{run_all, seeds};
 use storm::Storm;
 use windtunnel::kernel::Span;
 use windtunnel::world::Input;
 use windtunnel::world::check::Violation;
 use windtunnel::world::faults::{CRASH, PAUSE, POWER_CUT};
+use windtunnel::world::results::Count;
 
 /// The number of seeds that the test command runs.
 const SEEDS: u64 = 50;
@@ -64,7 +67,13 @@ fn begin(seed: u64) -> Storm {
 
 #[test]
 fn every_world_recovers_from_anything() {
-    run_all(&seeds(0..UNRESTRAINED, UNRESTRAINED_FOUND), begin, Storm::run_unrestrained);
+    let recounts = run_all(&seeds(0..UNRESTRAINED, UNRESTRAINED_FOUND), begin, |storm| {
+        storm.run_unrestrained()?;
+        // Publishes that are still under way get their answers.
+        storm.cluster.world.run_idle(Span::secs(30));
+        Ok(recount::check(&storm.cluster.world, true))
+    });
+    recount::assert_occurred(recounts.iter(), &[Count::Lost]);
 }
 
 #[test]
@@ -73,8 +82,16 @@ fn every_world_of_the_swarm_survives_its_faults() {
     let sums = run_all(&seeds, begin, |storm| {
         storm.run()?;
         let counts = (storm.acknowledged(), storm.tasks.count());
-        Ok((counts, std::mem::take(&mut storm.faults.times)))
+        Ok((
+            (counts, std::mem::take(&mut storm.faults.times)),
+            recount::check(&storm.cluster.world, false),
+        ))
     });
+    let (sums, recounts): (Vec<_>, Vec<_>) = sums.into_iter().unzip();
+    recount::assert_occurred(
+        recounts.iter(),
+        &[Count::Rejected, Count::StoredAnyway, Count::StoredTwice],
+    );
     let count = seeds.len();
     let acknowledged: usize = sums.iter().map(|((acknowledged, _), _)| acknowledged).sum();
     let answered: usize = sums.iter().map(|((_, answered), _)| answered).sum();
@@ -135,6 +152,21 @@ fn an_acknowledged_message_that_is_gone_is_found() {
         storm.apply_input(Input::HealAll);
     });
     assert!(matches!(found, Some(Violation::Lost { .. })), "{found:?}");
+}
+
+#[test]
+fn results_that_miss_a_message_are_found() {
+    let mut storm = begin(0);
+    let before = storm.cluster.world.results();
+    storm.load();
+    storm.rest().unwrap();
+    let recount = Recount::of(&storm.cluster.world, false);
+    assert_eq!(recount.differences(&storm.cluster.world.results()), [""; 0]);
+    assert!(
+        recount
+            .differences(&before)
+            .contains(&"1-1 is Acknowledged only in the recount".to_owned())
+    );
 }
 
 #[test]

@@ -9,6 +9,7 @@ use crate::app::panels::console::Console;
 use crate::app::panels::diagram::Diagram;
 use crate::app::panels::legend::Legend;
 use crate::app::panels::wire::Wire;
+use crate::app::results::ResultsTab;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::panels::{DrawerTab, Panels};
 use crate::app::widgets::icon::Icon;

@@ -20,7 +20,8 @@ pub(crate) enum DrawerTab {
 
 impl DrawerTab {
     /// All tabs, in their order.
-    pub(crate) const ALL: &[Self] = &[Self::Sequence, Self::Wire, Self::Console, Self::Legend];
+    pub(crate) const ALL: &[Self] =
+        &[Self::Results, Self::Sequence, Self::Wire, Self::Console, Self::Legend];
 
     /// Returns its label.
     pub(crate) const fn name(self) -> &'static str {

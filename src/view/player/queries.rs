@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::client::object::Download;
 use crate::client::{Client, OpId};
 use crate::console::{Completion, Entry, Form, Output};
-use crate::kernel::{LoggedInput, ProcId};
+use crate::kernel::{LoggedInput, ProcId, Time};
 use crate::lesson::Playthrough;
 use crate::view::actions::run_until::{Suggestion, suggestions};
 use crate::view::actions::table::{self, MenuAction};
@@ -34,6 +34,11 @@ impl Player {
     /// Returns the lesson that is played.
     pub fn playthrough(&self) -> Option<&Playthrough> {
         self.playback.lesson().playthrough()
+    }
+
+    /// Returns the latest time that this branch has reached.
+    pub fn reached(&self) -> Time {
+        self.playback.timeline().history().head().now()
     }
 
     /// Returns the sentence for the hop at a position of this branch, for its mark on the timeline.

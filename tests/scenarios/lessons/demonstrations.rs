@@ -4,7 +4,8 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use windtunnel::kernel::ProcState;
+use windtunnel::kernel::{ProcState, Span};
+use windtunnel::lesson::Autoplay;
 use windtunnel::lesson::index::{self, DEMOS, Entry};
 use windtunnel::lesson::{Lesson, Part};
 use windtunnel::view::model::lesson::{LessonItem, NextStep};
@@ -12,6 +13,7 @@ use windtunnel::view::model::{CellKind, Stage};
 use windtunnel::view::{LessonCommand, Player, PlayerCommand};
 use windtunnel::world::StreamView;
 use windtunnel::world::faults::CRASH;
+use windtunnel::world::results::{Count, Measure};
 
 use super::learner::Learner;
 
@@ -213,4 +215,40 @@ fn the_list_says_what_the_files_say() {
     });
     let files: Vec<Entry> = files.collect();
     assert_eq!(listed, files, "{}", serde_json::to_string(&files).unwrap());
+}
+
+#[test]
+fn the_results_tell_the_point_of_each() {
+    use Count::*;
+    // The counts of messages that are not zero in the end.
+    let expected: [&[(Count, u64)]; 10] = [
+        &[(Published, 1), (Unanswered, 1), (StoredAnyway, 1)],
+        &[(Published, 4), (Acknowledged, 4)],
+        &[(Published, 6), (Acknowledged, 6)],
+        &[(Published, 2), (Acknowledged, 2), (StoredTwice, 1)],
+        &[(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1)],
+        &[(Published, 7), (Acknowledged, 7), (Lost, 3)],
+        &[(Published, 2), (Acknowledged, 1), (Unanswered, 1)],
+        &[(Published, 8), (Acknowledged, 7), (Rejected, 1)],
+        &[(Published, 0), (Acknowledged, 2), (Rejected, 0)],
+        &[(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1)],
+    ];
+    let mut wrong = Vec::new();
+    for ((name, _), expected) in POINTS.into_iter().zip(expected) {
+        let mut play = Autoplay::new(&read(name)).unwrap();
+        while play.advance(&mut |_| {}) {}
+        let results = play.history().cursor().results();
+        let all = Count::ALL.into_iter().map(|count| (count, results.count(count)));
+        let found: Vec<_> =
+            all.filter(|(count, value)| *count != LongestOutage && *value > 0).collect();
+        if found != expected {
+            wrong.push(format!("{name}: {found:?}"));
+        }
+        match name {
+            "quorum-lost" => assert!(results.longest_outage() > Span::secs(1)),
+            "region-goes-dark" => assert_eq!(results.peak(Measure::TrueLag), Some(3.0)),
+            _ => {}
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
 }

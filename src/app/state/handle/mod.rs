@@ -3,6 +3,7 @@
 mod animation;
 mod console;
 mod lesson;
+mod results;
 
 use std::sync::Arc;
 

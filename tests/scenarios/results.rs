@@ -1,0 +1,207 @@
+//! The results of a world: what counts as the same message, as lost, and as an outage.
+
+use windtunnel::client::{Call, Draft};
+use windtunnel::kernel::Span;
+use windtunnel::world::faults::{CRASH, DUPLICATE, LOSE_ACK, LOSE_DISK};
+use windtunnel::world::results::Count::{self, *};
+use windtunnel::world::results::Measure;
+use windtunnel::world::{World, scenes};
+
+use crate::cluster::{APP, Cluster, R3, Wire};
+
+/// Returns the counts of messages that are not zero.
+fn counts(cluster: &Cluster) -> Vec<(Count, u64)> {
+    let results = cluster.world.results();
+    let all = Count::ALL.into_iter().map(|count| (count, results.count(count)));
+    all.filter(|(count, value)| *count != LongestOutage && *value > 0).collect()
+}
+
+/// Returns a server with a stream `S`, and a connection that only sends bytes, as through the bridge.
+fn with_wire(config: &str) -> (Cluster, Wire) {
+    let mut cluster = Cluster::of(1).stream("S", config);
+    let wire = cluster.connect("n1");
+    cluster.wire(wire).exchange("SUB _INBOX.> 1\r\n");
+    (cluster, wire)
+}
+
+#[test]
+fn equal_publishes_that_are_both_acknowledged_are_two_messages() {
+    let (mut cluster, wire) = with_wire("");
+    cluster.wire(wire).exchange(&"PUB s.x _INBOX.1 1\r\na\r\n".repeat(2));
+    cluster.wire(wire).exchange("PUB s.x _INBOX.1 1\r\na\r\nPUB other _INBOX.2 1\r\na\r\n");
+    cluster.wire(wire).exchange("PUB $JS.API.STREAM.INFO.S _INBOX.3 0\r\n\r\n");
+    cluster.pass(Span::secs(10));
+    assert_eq!(counts(&cluster), [(Published, 3), (Acknowledged, 3)]);
+}
+
+#[test]
+fn a_retry_is_the_same_message_whatever_the_timeout_of_its_client() {
+    for timeout in [1, 5, 30] {
+        let (mut cluster, wire) = with_wire("");
+        cluster.apply_input(&LOSE_ACK.at("wire-0"));
+        cluster.wire(wire).publish("s.x", Some("_INBOX.1"), "a");
+        cluster.pass(Span::secs(timeout));
+        cluster.wire(wire).publish("s.x", Some("_INBOX.2"), "a");
+        cluster.pass(Span::secs(10));
+        assert_eq!(
+            counts(&cluster),
+            [(Published, 1), (Acknowledged, 1), (StoredTwice, 1)],
+            "{timeout}"
+        );
+        assert_eq!(cluster.world.duplicates()[0].seqs, [1, 2]);
+    }
+}
+
+#[test]
+fn the_same_payload_from_another_client_is_no_retry() {
+    let (mut cluster, wire) = with_wire("");
+    cluster.apply_input(&LOSE_ACK.at("wire-0"));
+    cluster.wire(wire).publish("s.x", Some("_INBOX.1"), "a");
+    cluster.pass(Span::secs(6));
+    let message = Draft { subject: "s.x".into(), text: "a".into(), ..Draft::default() };
+    cluster.client(APP).call(Call::JsPublish { message, count: 1, retries: 0 });
+    assert_eq!(
+        counts(&cluster),
+        [(Published, 2), (Acknowledged, 1), (Unanswered, 1), (StoredAnyway, 1)]
+    );
+    // The publisher has stopped trying, so its outage does not grow.
+    cluster.pass(Span::secs(60));
+    assert_eq!(cluster.world.results().longest_outage(), Span::secs(5));
+}
+
+#[test]
+fn a_frame_that_a_fault_sends_twice_is_one_message() {
+    for (reply, acked) in [(Some("_INBOX.1"), 1), (None, 0)] {
+        let (mut cluster, wire) = with_wire("");
+        cluster.apply_input(&DUPLICATE.at("wire-0"));
+        cluster.wire(wire).publish("s.x", reply, "a");
+        cluster.pass(Span::secs(10));
+        let results = cluster.world.results();
+        let found =
+            [Published, Acknowledged, Unanswered, StoredTwice].map(|count| results.count(count));
+        assert_eq!(found, [1, acked, 0, 1]);
+    }
+}
+
+#[test]
+fn a_message_id_is_stored_twice_only_after_the_duplicate_window() {
+    let mut cluster =
+        Cluster::of(3).stream("S", &format!(r#"{R3},"duplicate_window":10000000000"#));
+    cluster.client(APP).publish_to("s.x", 2, &[("Nats-Msg-Id", "a")]);
+    assert_eq!(counts(&cluster), [(Published, 1), (Acknowledged, 1)]);
+    cluster.pass(Span::secs(30));
+    cluster.client(APP).publish_to("s.x", 1, &[("Nats-Msg-Id", "a")]);
+    assert_eq!(counts(&cluster), [(Published, 1), (Acknowledged, 1), (StoredTwice, 1)]);
+}
+
+#[test]
+fn the_ack_of_a_batch_is_for_all_its_messages() {
+    let (mut cluster, wire) = with_wire(r#""allow_atomic":true"#);
+    let id = ("Nats-Batch-Id", "b");
+    cluster.wire(wire).publish_with("s.x", None, &[id, ("Nats-Batch-Sequence", "1")], "a");
+    let last = [id, ("Nats-Batch-Sequence", "2"), ("Nats-Batch-Commit", "1")];
+    cluster.wire(wire).publish_with("s.x", Some("_INBOX.1"), &last, "a");
+    cluster.pass(Span::secs(10));
+    assert_eq!(counts(&cluster), [(Published, 2), (Acknowledged, 2)]);
+}
+
+#[test]
+fn removal_on_purpose_is_not_loss_even_if_the_disk_is_lost_later() {
+    let rollup = [("Nats-Rollup", "all")];
+    for (config, headers, request, left) in [
+        (r#""max_msgs":1"#, &[][..], None, 1),
+        (r#""max_age":1000000000"#, &[], None, 0),
+        (r#""retention":"interest""#, &[], None, 0),
+        (r#""allow_rollup_hdrs":true"#, &rollup, None, 1),
+        ("", &[], Some(("STREAM.PURGE.S", "")), 0),
+        ("", &[], Some(("STREAM.MSG.DELETE.S", r#"{"seq":2}"#)), 2),
+        ("", &[], Some(("STREAM.DELETE.S", "")), 0),
+    ] {
+        let mut cluster = Cluster::of(1).stream("S", config);
+        cluster.client(APP).publish_to("s.x", 3, headers);
+        if let Some((what, body)) = request {
+            cluster.client(APP).api(what, body);
+        }
+        cluster.pass(Span::secs(5));
+        let missing = |cluster: &Cluster| {
+            [Lost, Unreachable].map(|count| cluster.world.results().count(count))
+        };
+        cluster.server("n1").crash();
+        assert_eq!(missing(&cluster), [0, left], "{config} {request:?}");
+        cluster.apply_input(&CRASH.set("c/n1", LOSE_DISK));
+        assert_eq!(missing(&cluster), [left, 0], "{config} {request:?}");
+    }
+}
+
+#[test]
+fn a_lost_message_stays_lost_when_its_sequence_is_used_again_and_purged() {
+    let mut cluster = Cluster::of(1).stream("S", "");
+    cluster.client(APP).publish(2);
+    cluster.server("n1").cut_power();
+    cluster.heal();
+    cluster.pass(Span::secs(10));
+    cluster.client(APP).publish(3);
+    cluster.client(APP).api("STREAM.PURGE.S", "");
+    assert_eq!(counts(&cluster), [(Published, 5), (Acknowledged, 5), (Lost, 2)]);
+}
+
+#[test]
+fn a_message_in_the_logs_of_followers_is_not_lost() {
+    let mut cluster = Cluster::of(3).stream("S", R3);
+    cluster.client(APP).publish(1);
+    let leader = format!("c/{}", cluster.leader("S"));
+    cluster.apply_input(&CRASH.set(leader, LOSE_DISK));
+    assert_eq!(counts(&cluster), [(Published, 1), (Acknowledged, 1)]);
+}
+
+#[test]
+fn a_message_is_processed_twice_when_two_of_its_deliveries_are_acknowledged() {
+    let (mut cluster, wire) = with_wire(r#""retention":"workqueue""#);
+    cluster.client(APP).create_consumer("S", "c");
+    cluster.client(APP).publish(1);
+    cluster.apply_input(&LOSE_ACK.at("wire-0"));
+    for _ in 0..2 {
+        assert_eq!(counts(&cluster), [(Published, 1), (Acknowledged, 1)]);
+        cluster.wire(wire).pull("S.c", 1, Span::secs(1), "_INBOX.1");
+        cluster.pass(Span::secs(1));
+        let reply =
+            cluster.wire(wire).received().into_iter().find_map(|message| message.reply).unwrap();
+        cluster.wire(wire).publish(&reply, None, "+ACK");
+        cluster.pass(Span::secs(40));
+    }
+    assert_eq!(
+        counts(&cluster),
+        [(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1), (ProcessedTwice, 1)]
+    );
+    assert_eq!(cluster.world.results().peak(Measure::Backlog), Some(1.0));
+}
+
+#[test]
+fn a_long_run_keeps_its_totals_and_peaks_but_not_every_message() {
+    let (mut cluster, wire) = with_wire(r#""max_msgs":1"#);
+    for _ in 0..21 {
+        cluster.wire(wire).exchange(&"PUB s.x 1\r\na\r\n".repeat(1_000));
+    }
+    cluster.client(APP).publish(7);
+    cluster.pass(Span::secs(3_600));
+    let results = cluster.world.results();
+    assert_eq!(results.count(Published), 21_007);
+    assert!(results.entries(Published).count() < 12_000);
+    assert!(results.series(Measure::Latency, results.resolution()).len() <= 512);
+    assert!(results.peak(Measure::Latency).is_some());
+}
+
+#[test]
+fn puts_and_chunks_count_and_recording_changes_nothing() {
+    for topology in [scenes::object_store(), scenes::whole_picture()] {
+        let mut world = World::new(topology).unwrap();
+        let mut plain = world.clone().without_results();
+        let end = world.now() + Span::secs(5);
+        world.run_until(end);
+        plain.run_until(end);
+        assert_eq!((world.digest(), world.position()), (plain.digest(), plain.position()));
+        let results = world.results();
+        assert!(results.entries(Acknowledged).any(|entry| entry.message.subject.contains(".C.")));
+        assert!(Count::ALL.iter().all(|count| !count.is_trouble() || results.count(*count) == 0));
+    }
+}

@@ -1,0 +1,201 @@
+//! Counts the messages of a storm again, without `world::results`: from the outcomes that the clients report
+//! for their calls, and from the contents of the streams. Every message of a storm has a payload of its own.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use windtunnel::client::kv::{KvError, KvResult};
+use windtunnel::client::{self, Call, Outcome};
+use windtunnel::nats::api::{Retention, StreamConfig};
+use windtunnel::nats::protocol::ClientOp;
+use windtunnel::nats::subject::matches;
+use windtunnel::server::{self, Frame};
+use windtunnel::world::results::{Count, Results};
+use windtunnel::world::{EventKind, Note, World};
+
+/// For each count, the payloads of its messages, and those of which it is known whether they are among them.
+pub(crate) struct Recount(BTreeMap<Count, (BTreeSet<String>, BTreeSet<String>)>);
+
+/// What the clients did and were told.
+#[derive(Default)]
+struct Told {
+    /// The subject of each payload that was sent.
+    sent: BTreeMap<String, String>,
+    /// The answer for each payload, unless its client crashed or still waits.
+    answers: BTreeMap<String, Count>,
+    deleted_streams: BTreeSet<String>,
+}
+
+fn text(payload: &[u8]) -> String {
+    String::from_utf8_lossy(payload).into_owned()
+}
+
+fn told(world: &World) -> Told {
+    let (mut told, mut calls) = (Told::default(), BTreeMap::new());
+    for event in world.sim().trace().iter() {
+        match &event.kind {
+            EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. }
+                if !message.subject.starts_with("$JS.") =>
+            {
+                told.sent.insert(text(&message.payload), message.subject.to_string());
+            }
+            EventKind::Note(Note::Client(client::Note::OpStarted { op, call })) => {
+                calls.insert((event.place, *op), call);
+            }
+            EventKind::Note(Note::Client(client::Note::OpEnded { op, outcome })) => {
+                told.answers.extend(answers(calls[&(event.place, *op)], outcome));
+            }
+            EventKind::Note(Note::Server(server::Note::StreamDeleted { stream, .. })) => {
+                told.deleted_streams.insert(stream.to_string());
+            }
+            _ => {}
+        }
+    }
+    told
+}
+
+/// Returns the payloads of a call, each with the answer that it got.
+fn answers(call: &Call, outcome: &Outcome) -> Vec<(String, Count)> {
+    match (call, outcome) {
+        (Call::Kv(op), Outcome::Kv(Ok(KvResult::Revision(_)))) => {
+            vec![(op.value.clone(), Count::Acknowledged)]
+        }
+        (Call::Kv(op), Outcome::Kv(Err(KvError::Timeout))) => {
+            vec![(op.value.clone(), Count::Unanswered)]
+        }
+        (Call::JsPublish { message, count, .. }, _) => {
+            let (acks, last) = match outcome {
+                Outcome::Acked { acks, .. } => (&acks[..], None),
+                Outcome::TimedOut { replies, .. } => (&replies[..], Some(Count::Unanswered)),
+                // The outcome does not say how many acks came before.
+                Outcome::NoResponders if *count == 1 => (&[][..], Some(Count::Rejected)),
+                _ => return Vec::new(),
+            };
+            let answer = |payload: &[u8]| match payload.starts_with(br#"{"error""#) {
+                true => Count::Rejected,
+                false => Count::Acknowledged,
+            };
+            let all = acks.iter().map(|ack| answer(&ack.payload)).chain(last);
+            (1..).map(|n: u32| message.text.replace("{{Count}}", &n.to_string())).zip(all).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn keeps_everything(config: &StreamConfig) -> bool {
+    let limits = [config.max_msgs, config.max_bytes, config.max_msgs_per_subject];
+    config.retention == Retention::Limits
+        && config.max_age().is_none()
+        && limits.iter().all(|limit| *limit <= 0)
+}
+
+impl Recount {
+    /// Counts a world that has recovered. `may_have_lost`: streams may have lost what they once stored.
+    pub(crate) fn of(world: &World, may_have_lost: bool) -> Self {
+        let told = told(world);
+        // For each payload in any stream, the most copies in one that it was published to.
+        let mut copies: BTreeMap<String, usize> = BTreeMap::new();
+        for view in world.streams() {
+            let stream = view.best().unwrap().stream;
+            let is_original =
+                stream.config().mirror.is_none() && stream.config().sources.is_empty();
+            let mut here: BTreeMap<String, usize> = BTreeMap::new();
+            for message in stream.store().iter_from(0) {
+                *here.entry(text(&message.payload)).or_default() += usize::from(is_original);
+            }
+            for (payload, count) in here {
+                let most = copies.entry(payload).or_default();
+                *most = count.max(*most);
+            }
+        }
+        let at_first = World::new(world.topology().clone()).unwrap();
+        let views = at_first.streams();
+        let configs: Vec<_> = views.iter().filter_map(|view| view.config()).collect();
+        let mut recount = Self(BTreeMap::new());
+        for (payload, subject) in &told.sent {
+            let own = || {
+                configs
+                    .iter()
+                    .filter(|config| config.subjects.iter().any(|own| matches(own, subject)))
+            };
+            if own().any(|config| told.deleted_streams.contains(&config.name)) {
+                continue;
+            }
+            let mut know = |count, is_counted: bool| {
+                let (counted, known) = recount.0.entry(count).or_default();
+                counted.extend(is_counted.then(|| payload.clone()));
+                known.insert(payload.clone());
+            };
+            know(Count::Published, true);
+            know(Count::Unreachable, false);
+            let Some(&answer) = told.answers.get(payload) else { continue };
+            for count in [Count::Acknowledged, Count::Rejected, Count::Unanswered] {
+                know(count, count == answer);
+            }
+            if !own().all(|config| keeps_everything(config)) {
+                if !may_have_lost {
+                    know(Count::Lost, false);
+                }
+                continue;
+            }
+            let stored = copies.get(payload).copied();
+            know(Count::Lost, answer == Count::Acknowledged && stored.is_none());
+            let anyway = answer == Count::Unanswered && stored > Some(0);
+            for (count, is_counted) in
+                [(Count::StoredAnyway, anyway), (Count::StoredTwice, stored > Some(1))]
+            {
+                if is_counted || !may_have_lost {
+                    know(count, is_counted);
+                }
+            }
+        }
+        recount
+    }
+
+    /// Returns the differences from the results, in words.
+    pub(crate) fn differences(&self, results: &Results) -> Vec<String> {
+        let mut differences = Vec::new();
+        for (count, (counted, known)) in &self.0 {
+            let listed: Vec<String> =
+                results.entries(*count).map(|entry| text(&entry.message.excerpt)).collect();
+            let distinct: BTreeSet<String> = listed.iter().cloned().collect();
+            if results.count(*count) != listed.len() as u64 || distinct.len() != listed.len() {
+                differences.push(format!("{count:?} is {}, for {listed:?}", results.count(*count)));
+            }
+            for payload in
+                known.iter().filter(|one| counted.contains(*one) != distinct.contains(*one))
+            {
+                let only = if counted.contains(payload) { "the recount" } else { "the results" };
+                differences.push(format!("{payload} is {count:?} only in {only}"));
+            }
+        }
+        differences
+    }
+
+    /// Returns the number of messages of a count.
+    pub(crate) fn count(&self, count: Count) -> usize {
+        self.0.get(&count).map_or(0, |(counted, _)| counted.len())
+    }
+}
+
+/// Checks that the results of a world agree with a recount, and returns that.
+pub(crate) fn check(world: &World, may_have_lost: bool) -> Recount {
+    let recount = Recount::of(world, may_have_lost);
+    let differences = recount.differences(&world.results());
+    assert!(differences.is_empty(), "the results are wrong: {differences:?}");
+    recount
+}
+
+/// Checks that each of these counts occurred in the recounts of many worlds: agreeing on zero proves little.
+pub(crate) fn assert_occurred<'a>(
+    recounts: impl ExactSizeIterator<Item = &'a Recount> + Clone,
+    counts: &[Count],
+) {
+    let sum = |count| recounts.clone().map(|recount| recount.count(count)).sum::<usize>();
+    eprintln!(
+        "{} worlds recounted: {:?}",
+        recounts.len(),
+        Count::ALL.map(|count| (count, sum(count)))
+    );
+    let never: Vec<_> = counts.iter().filter(|count| sum(**count) == 0).collect();
+    assert!(recounts.len() < 50 || never.is_empty(), "no message was {never:?}");
+}
