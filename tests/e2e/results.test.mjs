@@ -19,7 +19,7 @@ async function toTheEnd(page) {
 }
 
 const options = {
-  query: "?lesson=demos/duplicate-after-a-timeout.md&present=1",
+  query: "?lesson=demos/duplicate-after-a-timeout&present=1",
   viewport: { width: 1280, height: 720 },
   reducedMotion: "reduce",
 };

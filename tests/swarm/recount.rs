@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use windtunnel::client::kv::{KvError, KvResult};
+use windtunnel::client::kv::KvResult;
 use windtunnel::client::{self, Call, Outcome};
 use windtunnel::nats::api::{Retention, StreamConfig};
 use windtunnel::nats::protocol::ClientOp;
@@ -59,7 +59,7 @@ fn answers(call: &Call, outcome: &Outcome) -> Vec<(String, Count)> {
         (Call::Kv(op), Outcome::Kv(Ok(KvResult::Revision(_)))) => {
             vec![(op.value.clone(), Count::Acknowledged)]
         }
-        (Call::Kv(op), Outcome::Kv(Err(KvError::Timeout))) => {
+        (Call::Kv(op), Outcome::TimedOut { .. }) => {
             vec![(op.value.clone(), Count::Unanswered)]
         }
         (Call::JsPublish { message, count, .. }, _) => {
@@ -96,10 +96,10 @@ impl Recount {
         let mut copies: BTreeMap<String, usize> = BTreeMap::new();
         for view in world.streams() {
             let stream = view.best().unwrap().stream;
-            let is_original =
-                stream.config().mirror.is_none() && stream.config().sources.is_empty();
             let mut here: BTreeMap<String, usize> = BTreeMap::new();
             for message in stream.store().iter_from(0) {
+                let is_original = stream.config().mirror.is_none()
+                    && message.header("Nats-Stream-Source").is_none();
                 *here.entry(text(&message.payload)).or_default() += usize::from(is_original);
             }
             for (payload, count) in here {

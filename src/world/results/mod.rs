@@ -22,6 +22,7 @@ mod placements;
 mod publishes;
 mod record;
 mod series;
+mod subjects;
 mod whereabouts;
 
 use std::sync::Arc;

@@ -7,14 +7,14 @@ use std::sync::Arc;
 use crate::jetstream::cow::CowMap;
 use crate::jetstream::stream::fast_batch_of;
 use crate::kernel::{EventId, ProcId, Span, Time};
-use crate::nats::api::{PubAck, StreamConfig};
-use crate::nats::subject::matches;
+use crate::nats::api::PubAck;
 use crate::nats::{Message, NO_RESPONDERS, Subject};
 use crate::world::World;
 
 use super::messages::{MessageId, Messages, Promise, StreamKey, digest};
 use super::outages::Outages;
 use super::placements::Placements;
+use super::subjects::Subjects;
 use super::{Moment, Outcome, TrackedMessage};
 
 /// The time for which a client waits for an ack. Frames do not show when it gives up; this is the default of
@@ -83,6 +83,7 @@ pub(super) struct Publishes {
     last: BTreeMap<ProcId, AttemptKey>,
     /// For each client, the time and the subject of the last publish that got an ack, and the ack's time.
     last_acks: BTreeMap<ProcId, ((Time, u64), Time)>,
+    pub subjects: Subjects,
     pub outages: Outages,
 }
 
@@ -101,31 +102,6 @@ impl Link {
     }
 }
 
-/// Returns the stream that a subject belongs to, even if it is down; the one in this cluster if there are
-/// several. Requests to the API belong to none.
-fn stream_for<'a>(
-    world: &'a World,
-    cluster: usize,
-    subject: &str,
-) -> Option<(&'a Arc<str>, &'a StreamConfig)> {
-    let subject = match subject.strip_prefix("$JS.") {
-        // A bucket in another domain is written through that domain's API.
-        Some(rest) => {
-            rest.split_once(".API.").map(|(_, own)| own).filter(|own| own.starts_with('$'))?
-        }
-        None if subject.starts_with("_INBOX.") || subject.starts_with("$SYS.") => return None,
-        None => subject,
-    };
-    let of = |is_near: bool| {
-        let servers = world.servers();
-        let servers =
-            servers.filter(|(id, ..)| (world.cluster_of(*id) == Some(cluster)) == is_near);
-        let mut streams = servers.flat_map(|(_, _, server)| server.assignments().streams());
-        streams.find(|(_, stream)| stream.config.subjects.iter().any(|own| matches(own, subject)))
-    };
-    of(true).or_else(|| of(false)).map(|(name, stream)| (name, &*stream.config))
-}
-
 impl Publishes {
     /// Reads a message that a client sends. `is_twin`: a fault sends the client's last frame again.
     pub(super) fn read_publish(
@@ -136,7 +112,9 @@ impl Publishes {
         is_twin: bool,
     ) {
         let cluster = world.cluster_of(client).unwrap_or(0);
-        let Some((stream, config)) = stream_for(world, cluster, &message.subject) else { return };
+        let Some((stream, config)) = self.subjects.stream_for(cluster, &message.subject) else {
+            return;
+        };
         let Some(slot) = world.sim().slots().get(client.0 as usize) else { return };
         let (subject, payload) =
             (digest(&[message.subject.as_bytes()]), digest(&[&message.payload]));

@@ -130,6 +130,14 @@ impl Record {
 
     fn read_note(&mut self, world: &World, server: ProcId, note: &server::Note) {
         let key = |stream| (world.cluster_of(server).unwrap_or(0), Arc::clone(stream));
+        if let server::Note::StreamCreated { stream }
+        | server::Note::StreamRestored { stream, .. }
+        | server::Note::StreamUpdated { stream }
+        | server::Note::StreamDeleted { stream, .. } = note
+        {
+            let assigned = world.server(server).and_then(|server| server.assignments().get(stream));
+            self.publishes.subjects.set(key(stream), assigned.map(|assigned| &assigned.config));
+        }
         match note {
             server::Note::Stored { stream, seq, publication, .. }
             | server::Note::Unwanted { stream, seq, publication } => {

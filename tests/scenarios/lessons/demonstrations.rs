@@ -230,7 +230,7 @@ fn the_results_tell_the_point_of_each() {
         &[(Published, 7), (Acknowledged, 7), (Lost, 3)],
         &[(Published, 2), (Acknowledged, 1), (Unanswered, 1)],
         &[(Published, 8), (Acknowledged, 7), (Rejected, 1)],
-        &[(Published, 0), (Acknowledged, 2), (Rejected, 0)],
+        &[(Published, 6), (Acknowledged, 2), (Rejected, 4)],
         &[(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1)],
     ];
     let mut wrong = Vec::new();
