@@ -48,6 +48,8 @@ fn a_retry_is_the_same_message_whatever_the_timeout_of_its_client() {
             [(Published, 1), (Acknowledged, 1), (StoredTwice, 1)],
             "{timeout}"
         );
+        // An idle server has taken no step since the client gave up.
+        cluster.world.step();
         assert_eq!(cluster.world.duplicates()[0].seqs, [1, 2]);
     }
 }
@@ -164,8 +166,9 @@ fn a_message_is_processed_twice_when_two_of_its_deliveries_are_acknowledged() {
         assert_eq!(counts(&cluster), [(Published, 1), (Acknowledged, 1)]);
         cluster.wire(wire).pull("S.c", 1, Span::secs(1), "_INBOX.1");
         cluster.pass(Span::secs(1));
-        let reply =
-            cluster.wire(wire).received().into_iter().find_map(|message| message.reply).unwrap();
+        let received = cluster.wire(wire).received();
+        let reply = received.iter().find_map(|message| message.reply.clone());
+        let reply = reply.unwrap_or_else(|| panic!("no delivery in {received:?}"));
         cluster.wire(wire).publish(&reply, None, "+ACK");
         cluster.pass(Span::secs(40));
     }

@@ -45,7 +45,7 @@ pub(super) fn Drawer(
         panels.height.get().unwrap_or(usual)
     });
     let contents = move |tab| match tab {
-        DrawerTab::Results => ().into_any(),
+        DrawerTab::Results => view! { <ResultsTab/> }.into_any(),
         DrawerTab::Sequence => {
             view! { <div class="diagram" node_ref=diagram><Diagram/></div> }.into_any()
         }

@@ -64,7 +64,9 @@ impl Tab {
     }
 
     fn go(self, run: usize, target: Target) {
-        self.player.show_run(run);
+        if run != self.runs.read_untracked().on_stage {
+            return;
+        }
         self.player.dispatch(match target {
             Target::Position(position) => PlayerCommand::SeekPosition(position),
             Target::Time(at) => PlayerCommand::SeekTime(at),
