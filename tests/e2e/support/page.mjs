@@ -215,3 +215,11 @@ export async function tab(page, name) {
   await inspector(page).getByRole("tab", { name, exact: true }).click();
   return inspector(page).getByRole("tabpanel").innerText();
 }
+
+/** Returns the number of events up to this moment and their checksum, from the menu of the playback bar. */
+export async function status(page) {
+  const text = await (await openMenu(page, "Playback")).getByTestId("status").innerText();
+  await closeMenu(page, "Playback");
+  const [events, checksum] = text.match(/Its (.+) events so far have the checksum (\w+)/).slice(1);
+  return { events: Number(events.replace(/\D/g, "")), checksum };
+}
