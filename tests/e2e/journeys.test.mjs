@@ -4,38 +4,14 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings, started } from "./support/browser.mjs";
-import { stageFor } from "./support/page.mjs";
+import {
+  button, caption, cells, clock, closeMenu, details, drawn, enter, fault, hopBack, hopForward, inspector,
+  more, openMenu, openTab, output, publishAndFollow, publishAndRest, rest, select, stageFor, status, timeline,
+  toBeginning, toEnd, type,
+} from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
-const caption = (page) => page.getByTestId("caption").locator(".caption__text").innerText();
-const clock = (page) => page.getByTestId("clock").innerText();
-const button = (page, name) => page.getByRole("button", { name, exact: false }).first();
-const cells = (page) => page.locator(".cell.live").count();
-
-/** Waits until the page rests: nothing plays or runs. */
-async function rest(page) {
-  await page.waitForFunction(() => {
-    const play = document.querySelector('[data-testid="play"]');
-    return play?.getAttribute("aria-label") === "Play" && !document.querySelector(".busy");
-  });
-}
-
-async function publishAndRest(page) {
-  const before = await cells(page);
-  await page.getByTestId("publish").click();
-  await page.getByRole("button", { name: "Run until nothing is open" }).click();
-  await page.waitForFunction((n) => document.querySelectorAll(".cell.live").length > n, before);
-  await page.getByRole("button", { name: "Pause", exact: true }).click({ timeout: 300 }).catch(() => {});
-  await rest(page);
-}
-
-async function type(page, line) {
-  const input = page.locator("#console-input");
-  await input.fill(line);
-  await input.press("Enter");
-}
-
-const output = (page) => page.getByTestId("console-output");
+const still = { reducedMotion: "reduce" };
 
 /** Waits until the console has printed something. */
 const printed = (page, pattern) => output(page).filter({ hasText: pattern }).waitFor({ state: "attached" });
@@ -57,77 +33,72 @@ journey("shows a cluster of three, a stream with three copies and its applicatio
 journey("an order is seen on its whole way", async (page) => {
   await page.getByTestId("publish").click();
   await page.locator(".packet").first().waitFor();
-  await page.getByRole("button", { name: "Run until nothing is open" }).click();
   await page.locator(".cell.live").first().waitFor();
   await rest(page);
-  const wire = await page.getByTestId("wire").innerText();
+  assert.match(await caption(page), /checkout gets/);
+  const wire = await (await openTab(page, "Wire")).innerText();
   assert.match(wire, /PUB\s+orders\.new/);
   assert.match(wire, /"id":101/);
   assert.match(wire, /"stream":"ORDERS","seq":1/);
+  await openTab(page, "Sequence");
   assert.ok((await page.locator(".diagram__arrow").count()) >= 6);
-  assert.match(await caption(page), /\w+/);
 });
 
 journey("the same by typing, with the real CLI's words", async (page) => {
   await type(page, `nats pub -J orders.new '{"id":101}'`);
-  await page.getByRole("button", { name: "Run until nothing is open" }).click();
   await printed(page, /Sequence: 1/);
   const text = await output(page).innerText();
   assert.match(text, /Published 10 bytes to "orders\.new"/);
   assert.match(text, /Stored in Stream: ORDERS/);
-});
+}, still);
 
 journey("steps back and forth land on the same moments", async (page) => {
   await publishAndRest(page);
-  const back = button(page, "One hop back");
-  const forward = button(page, "One hop forward");
+  await hopBack(page);
+  const moment = async () => [await clock(page), await details(page), await timeline(page).inputValue()];
   const seen = [];
   for (let n = 0; n < 6; n += 1) {
-    seen.push([await clock(page), await caption(page)]);
-    await back.click();
-    await page.waitForTimeout(60);
+    seen.push(await moment());
+    await hopBack(page);
   }
-  for (const moment of seen.reverse()) {
-    await forward.click();
-    await rest(page);
-    assert.deepEqual([await clock(page), await caption(page)], moment);
+  assert.equal(new Set(seen.map(String)).size, seen.length, seen.join("\n"));
+  for (const expected of seen.reverse()) {
+    await hopForward(page);
+    assert.deepEqual(await moment(), expected);
   }
 });
 
 journey("scrubs to the beginning and the end", async (page) => {
   await publishAndRest(page);
-  const end = await clock(page);
-  const scrub = page.getByTestId("scrub");
-  await scrub.fill("0");
+  const [end, result] = [await clock(page), await caption(page)];
+  await timeline(page).fill("0");
   assert.equal(await cells(page), 0);
   assert.notEqual(await clock(page), end);
-  await scrub.fill("1000");
+  await timeline(page).fill("1000");
   assert.equal(await cells(page), 1);
-  assert.match(await scrub.getAttribute("aria-valuetext"), /hop \d+ of \d+/);
-});
+  assert.equal(await timeline(page).getAttribute("aria-valuetext"), result);
+}, still);
 
 journey("acting in the past keeps both futures", async (page) => {
   await publishAndRest(page);
   await publishAndRest(page);
   assert.equal(await cells(page), 2);
-  await button(page, "To the beginning").click();
+  await toBeginning(page);
   assert.equal(await cells(page), 0);
   await publishAndRest(page);
   assert.equal(await cells(page), 1);
-  const branches = page.getByTestId("branches");
-  assert.equal(await branches.locator(".branches__item").count(), 2);
-  await page.getByLabel(/^Branch B of 2/).click();
-  assert.match(await branches.innerText(), /checkout publishes orders\.new/);
-  await branches.locator(".branches__item").first().click();
-  assert.ok(await page.getByLabel(/^Branch A of 2/).isVisible());
-  await button(page, "To the end").click();
+  const current = async () => (await openMenu(page, "Playback")).locator("[aria-current]").innerText();
+  assert.match(await current(), /^Instead, at .*: checkout publishes orders\.new/);
+  await button(page, "The first run").click();
+  assert.equal(await current(), "The first run");
+  await toEnd(page);
   assert.equal(await cells(page), 2);
-});
+}, still);
 
 journey("the inspector shows a stream as it is", async (page) => {
   await publishAndRest(page);
   await page.locator(".tape__row").first().click();
-  const panel = page.locator("aside.right");
+  const panel = inspector(page);
   await panel.getByTestId("inspector").waitFor();
   assert.match(await panel.innerText(), /ORDERS/);
   assert.match(await panel.innerText(), /orders\.new/);
@@ -138,51 +109,48 @@ journey("the inspector shows a stream as it is", async (page) => {
   const json = await panel.locator("[role=tabpanel] pre").first().innerText();
   assert.match(json, /io\.nats\.jetstream\.api\.v1\.stream_info_response/);
   assert.match(json, /"num_replicas":\s*3/);
-});
+}, still);
 
 journey("everything on the stage can be inspected", async (page) => {
   for (const selector of [".server", ".app", ".tape", ".link"]) {
-    const thing = page.locator(`${selector} [data-stop]`).first();
-    await thing.focus();
-    await thing.press("Enter");
+    await select(page, `${selector} [data-stop]`);
     await page.getByTestId("inspector").waitFor();
-    assert.ok((await page.locator("aside.right [role=tab]").count()) >= 1, selector);
+    assert.ok((await inspector(page).getByRole("tab").count()) >= 1, selector);
     await page.keyboard.press("Escape");
+    await inspector(page).waitFor({ state: "detached" });
   }
 });
 
 journey("a killed leader is replaced, and why is told", async (page) => {
   await publishAndRest(page);
-  await button(page, "Kill leader").click();
-  await page.locator(".server.down").waitFor();
-  await type(page, `pub -J orders.new '{"id":102}'`);
-  for (let n = 0; n < 12 && (await cells(page)) < 2; n += 1) {
-    await page.getByRole("button", { name: "Run until nothing is open" }).click();
-    await page.waitForTimeout(400);
-    await rest(page);
-    if ((await cells(page)) < 2) await type(page, `pub -J orders.new '{"id":102}'`);
-  }
-  assert.equal(await page.locator(".server__crown[d^=M]").count(), 1);
-  await button(page, "Restart").click();
+  await fault(page, /^Kill leader/);
+  await rest(page);
+  assert.equal(await page.locator(".server.down").count(), 1);
+  assert.equal(await page.locator(".server:not(.down) .server__crown[d^=M]").count(), 1);
+  await enter(page, `pub -J orders.new '{"id":102}'`);
+  assert.equal(await cells(page), 2);
+  await select(page, ".server.down [data-stop]");
+  await button(inspector(page), /^Restart/).click();
   await page.locator(".server.down").waitFor({ state: "detached" });
-  await page.locator("#console-input").press("Escape");
+  await openTab(page, "Sequence");
   await page.locator(".diagram__touch").last().click();
-  await page.getByRole("tab", { name: /why/i }).click({ timeout: 1000 }).catch(() => {});
+  await inspector(page).getByRole("tab", { name: /why/i }).click();
   assert.ok((await page.getByTestId("why").locator("li").count()) >= 1);
-});
+}, still);
 
 journey("a link is cut and healed", async (page) => {
-  await button(page, "Cut n1–n2").click();
+  await fault(page, "Cut n1–n2");
   await page.locator(".link.cut").waitFor();
-  await button(page, "Heal n1–n2").click();
+  await fault(page, /^Heal: .*n1.*n2/);
   await page.locator(".link.cut").waitFor({ state: "detached" });
-  await button(page, "Pause n").click();
+  await fault(page, /^Pause leader/);
   await page.locator(".server.paused").waitFor();
-  await button(page, "Resume n").click();
+  await fault(page, /^Heal: .*paused/);
   await page.locator(".server.paused").waitFor({ state: "detached" });
-});
+}, still);
 
 journey("the console completes, remembers and corrects", async (page) => {
+  await openTab(page, "Console");
   const input = page.locator("#console-input");
   await input.fill("stre");
   await input.press("Tab");
@@ -195,11 +163,10 @@ journey("the console completes, remembers and corrects", async (page) => {
   await type(page, "help");
   await printed(page, /stream/);
   await type(page, "stream ls");
-  await page.getByRole("button", { name: "Run until nothing is open" }).click();
   await printed(page, /ORDERS/);
   await input.press("Escape");
   assert.notEqual(await page.evaluate(() => document.activeElement.id), "console-input");
-});
+}, still);
 
 journey("the keyboard alone is enough", async (page) => {
   await page.locator(".server [data-stop]").first().focus();
@@ -214,15 +181,21 @@ journey("the keyboard alone is enough", async (page) => {
   await page.locator(".press__plate").first().focus();
   await page.keyboard.press("Enter");
   await page.locator(".packet").first().waitFor();
-  await page.locator("#stage").evaluate(() => document.activeElement.blur());
+  await page.evaluate(() => document.activeElement.blur());
+  await page.keyboard.press("End");
+  await rest(page);
+  assert.equal(await cells(page), 1);
+  const end = await caption(page);
+  await page.keyboard.press("ArrowLeft");
+  assert.notEqual(await caption(page), end);
+  await page.keyboard.press("ArrowRight");
+  assert.equal(await caption(page), end);
+  // By the clock, it plays until it is paused.
+  await page.getByLabel("Speed").selectOption("clock-0.01");
+  await page.keyboard.press("Space");
+  await button(page, "Pause").waitFor();
   await page.keyboard.press("Space");
   await rest(page);
-  const here = await clock(page);
-  await page.keyboard.press("ArrowRight");
-  await rest(page);
-  assert.notEqual(await clock(page), here);
-  await page.keyboard.press("ArrowLeft");
-  await page.waitForTimeout(80);
   await page.keyboard.press("?");
   await page.locator("dialog[open]").waitFor();
   await page.keyboard.press("Escape");
@@ -239,52 +212,70 @@ for (const colorScheme of ["light", "dark"]) {
     await type(page, "stream ls");
     await check("the console is open");
     await page.locator("#console-input").press("Escape");
-    await page.locator("summary").first().click();
+    await openTab(page, "Legend");
     await check("the legend is open");
-    await page.getByRole("button", { name: "Keys ?" }).click();
+    await more(page, "Keys");
+    await page.locator("dialog[open]").waitFor();
     await check("the help is open");
-  }, { colorScheme });
+  }, { colorScheme, ...still });
 }
 
 for (const [width, height] of [[820, 560], [390, 844], [320, 640]]) {
   journey(`fits ${width} px without scrolling sideways`, async (page) => {
     const wide = () => page.evaluate(() => document.documentElement.scrollWidth);
     assert.ok((await wide()) <= width, `${await wide()} px wide`);
-    for (const name of ["Scene", "Inspector"]) {
-      await page.getByRole("button", { name, exact: true }).click();
-      await page.locator(".side.open").first().waitFor();
-      await page.getByRole("button", { name, exact: true }).click();
+    const fits = async (state) => {
+      const parts = "header button, summary, .popover__panel, .playback button, select, .caption, .inspector";
+      const cut = await page.locator(parts).evaluateAll((all) => {
+        const isCut = ({ left, right }) => left < -0.5 || right > innerWidth + 0.5;
+        const found = all.filter((one) => one.checkVisibility() && isCut(one.getBoundingClientRect()));
+        return found.map((one) => one.cloneNode().outerHTML);
+      });
+      assert.deepEqual(cut, [], state);
+      assert.ok((await wide()) <= width, `${state}: ${await wide()} px wide`);
+    };
+    await fits("on arrival");
+    await page.getByLabel("About this scene").click();
+    await page.getByRole("heading", { name: "Things to try" }).waitFor();
+    await fits("about the scene");
+    await page.keyboard.press("Escape");
+    for (const name of ["Add", "Faults", "More", "Playback"]) {
+      await openMenu(page, name);
+      await fits(name);
+      await closeMenu(page, name);
     }
-    await page.getByRole("button", { name: "Diagram", exact: true }).click();
+    await select(page, ".server [data-stop]", "n1");
+    await fits("the inspector");
+    await button(inspector(page), "Close").click();
+    await openTab(page, "Sequence");
     assert.ok(await page.locator(".diagram").isVisible());
-    // Nothing of the controls is cut off.
-    const cut = await page.locator("header button, .transport button, .caption").evaluateAll((all) =>
-      all.filter((one) => one.getBoundingClientRect().right > innerWidth + 0.5).map((one) => one.outerHTML));
-    assert.deepEqual(cut, []);
-    assert.ok((await wide()) <= width, `${await wide()} px wide`);
-  }, { viewport: { width, height } });
+    await fits("the diagram");
+  }, { viewport: { width, height }, ...still });
 }
 
-journey("embedded, it shows the stage, the caption and the transport, and rests", async (page) => {
-  assert.equal(await page.locator("header").count(), 0);
-  assert.equal(await page.locator("#console-input").count(), 0);
-  assert.ok(await page.getByTestId("play").isVisible());
-  assert.equal(await page.getByTestId("play").getAttribute("aria-label"), "Play");
+journey("embedded, it shows the stage, the caption and the playback bar, and rests", async (page) => {
+  for (const selector of [".brand", ".popover.more", ".header__share", "#console-input"]) {
+    assert.equal(await page.locator(selector).count(), 0, selector);
+  }
+  assert.ok(await page.getByTestId("caption").isVisible());
+  assert.ok(await button(page, "Play").isVisible());
   await page.locator(".press").first().click();
   await page.locator(".packet").first().waitFor();
   // The way out leads to this very moment.
   await rest(page);
   const out = page.getByRole("link", { name: "Open in the sandbox" });
   await out.focus();
-  await page.waitForFunction(() => document.querySelector(".legend__out").href.includes("#s="));
+  await out.and(page.locator('[href*="#s="]')).waitFor();
   const [opened] = await Promise.all([page.context().waitForEvent("page"), out.press("Enter")]);
-  await opened.locator("#console-input").waitFor();
-  assert.equal(await clock(opened), await clock(page));
+  await button(opened, "Share").waitFor();
+  await rest(opened);
+  assert.deepEqual([await clock(opened), await status(opened)], [await clock(page), await status(page)]);
 }, { query: "?embed=1", viewport: { width: 820, height: 560 } });
 
 journey("asks for no animation frame while it rests", async (page) => {
   await rest(page);
   await page.waitForTimeout(300);
+  await drawn(page);
   const asked = await page.evaluate(async () => {
     let count = 0;
     const original = window.requestAnimationFrame;
@@ -298,21 +289,22 @@ journey("asks for no animation frame while it rests", async (page) => {
   assert.equal(asked, 0);
 });
 
-journey("with less motion wanted, an order is followed step by step", async (page) => {
+journey("with less motion wanted, an order is stored at once, or followed hop by hop", async (page) => {
   await page.getByTestId("publish").click();
   await rest(page);
-  for (let n = 0; n < 40 && (await cells(page)) < 1; n += 1) {
-    await button(page, "One hop forward").click();
-    await page.waitForTimeout(30);
-  }
   assert.equal(await cells(page), 1);
-}, { reducedMotion: "reduce" });
+  await publishAndFollow(page);
+  let hops = 0;
+  for (; hops < 40 && (await cells(page)) < 2; hops += 1) await hopForward(page);
+  assert.equal(await cells(page), 2);
+  assert.ok(hops >= 4, `${hops} hops`);
+}, still);
 
 journey("a link brings back the very moment", async (page) => {
   await publishAndRest(page);
-  await button(page, "One hop back").click();
-  await rest(page);
-  const seen = [await clock(page), await caption(page), await cells(page)];
+  await hopBack(page);
+  const moment = async () => [await clock(page), await caption(page), await cells(page), await status(page)];
+  const seen = await moment();
   await page.getByRole("button", { name: "Share" }).click();
   const link = await page.getByTestId("share-link").inputValue();
   assert.ok(link.length < 2000, `${link.length} characters`);
@@ -320,7 +312,8 @@ journey("a link brings back the very moment", async (page) => {
   await page.goto(link);
   await started(page);
   await page.locator(".server").first().waitFor();
-  assert.deepEqual([await clock(page), await caption(page), await cells(page)], seen);
+  await rest(page);
+  assert.deepEqual(await moment(), seen);
   assert.equal(await page.locator(".notice").count(), 0);
 });
 

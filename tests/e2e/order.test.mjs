@@ -3,32 +3,33 @@
 
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
-import { button, caption, cells, hop, publishAndRest, rest, stageFor, stepUntil } from "./support/page.mjs";
+import {
+  button, cells, details, drawn, hopForward, inspector, openTab, publishAndFollow, publishAndRest, rest,
+  stageFor, stepUntil, toBeginning,
+} from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
+const still = { reducedMotion: "reduce" };
 
 /** The events that a part of the page shows, by their ids. */
 const events = (page, selector) =>
   page.locator(selector).evaluateAll((found) => found.map((one) => one.dataset.entity));
 
 journey("each hop of an order is seen, drawn, told and written down", async (page) => {
-  await page.getByTestId("publish").click();
-  const said = [await caption(page)];
+  await publishAndFollow(page);
+  const said = [await details(page)];
   let packets = 0;
-  for (let n = 0; n < 40 && !/gets the ack/.test(said.at(-1)); n += 1) {
-    const [before] = await hop(page);
-    await button(page, "One hop forward").click();
-    await rest(page);
-    const [at, of] = await hop(page);
-    assert.ok(at === before + 1 && at === of, `hop ${before} is followed by ${at} of ${of}`);
-    said.push(await caption(page));
+  while (said.length < 40 && !/gets the ack/.test(said.at(-1))) {
+    await hopForward(page);
+    said.push(await details(page));
+    assert.notEqual(said.at(-1), said.at(-2));
     // What moves on the stage is an arrow of the diagram and a line of the wire view: the same event.
     const moving = await events(page, ".packet");
-    const arrows = new Set(await events(page, ".diagram__arrow"));
-    const lines = new Set(await events(page, ".wire__line"));
-    for (const event of moving) {
-      assert.ok(arrows.has(event), `${event} is an arrow`);
-      assert.ok(lines.has(event), `${event} is a line on the wire`);
+    for (const [key, selector] of [["3", ".diagram__arrow"], ["5", ".wire__line"]]) {
+      await page.locator("#stage").press(key);
+      await page.locator(selector).first().waitFor({ state: "attached" });
+      const shown = await events(page, selector);
+      for (const event of moving) assert.ok(shown.includes(event), `${event} is a ${selector}`);
     }
     packets += moving.length;
   }
@@ -47,10 +48,11 @@ journey("each hop of an order is seen, drawn, told and written down", async (pag
     assert.match(story, part);
   }
   assert.equal(await cells(page), 1);
-}, { reducedMotion: "reduce" });
+}, still);
 
 journey("the wire view writes the exact lines, and marks those of this moment", async (page) => {
-  await page.getByTestId("publish").click();
+  await openTab(page, "Wire");
+  await publishAndFollow(page);
   const first = page.locator(".wire__line.now");
   assert.match(await first.innerText(), /PUB orders\.new _INBOX\.\S+ 10\s+\{"id":101\}/);
   await stepUntil(page, /gets the ack/);
@@ -63,24 +65,28 @@ journey("the wire view writes the exact lines, and marks those of this moment", 
   ]) {
     assert.match(wire, line);
   }
-  await button(page, "To the beginning").click();
+  await toBeginning(page);
   assert.match(await page.getByTestId("wire").innerText(), /Nothing was sent yet/);
-}, { reducedMotion: "reduce" });
+}, still);
 
-journey("pointing at a line lights up its arrow, and a click tells all about it", async (page) => {
-  await publishAndRest(page);
-  const line = page.locator(".wire__line").filter({ hasText: /MSG orders\.new/ }).last();
+journey("pointing at a line lights up its packet, and a click tells all about it", async (page) => {
+  await openTab(page, "Wire");
+  await publishAndFollow(page);
+  await stepUntil(page, /n3 delivers orders\.new to audit/);
+  const line = page.locator(".wire__line").filter({ hasText: /→ audit\s*MSG orders\.new/ });
   const event = await line.getAttribute("data-entity");
   await line.hover();
-  await page.locator(`.diagram__arrow.hot[data-entity="${event}"]`).waitFor();
+  await page.locator(`.packet.hot[data-entity="${event}"]`).waitFor();
   await line.click();
-  const panel = page.locator("aside.right");
-  await panel.locator("h2", { hasText: "orders.new" }).waitFor();
-  assert.match(await panel.innerText(), /n3 delivers orders\.new to audit/);
-});
+  await inspector(page).locator("h2", { hasText: "orders.new" }).waitFor();
+  assert.match(await inspector(page).innerText(), /n3 delivers orders\.new to audit/);
+  await openTab(page, "Sequence");
+  await page.locator(`.diagram__arrow.hot[data-entity="${event}"]`).waitFor({ state: "attached" });
+}, still);
 
 journey("a line that is pointed at stays where it is", async (page) => {
   await publishAndRest(page);
+  await openTab(page, "Wire");
   const list = page.getByTestId("wire");
   const top = () => list.evaluate((element) => element.scrollTop);
   await page.waitForFunction(() => document.querySelector('[data-testid="wire"]').scrollTop > 0);
@@ -88,20 +94,25 @@ journey("a line that is pointed at stays where it is", async (page) => {
   await page.locator(".wire__line").first().hover();
   await page.locator(".wire__line.hot").first().waitFor();
   // What a change of the lines would do, it does with the next picture.
-  await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
+  await drawn(page);
   assert.equal(await top(), 0);
-});
+}, still);
 
 journey("moves while it plays, and stands still when it is paused", async (page) => {
   await page.getByTestId("publish").click();
-  await page.locator(".packet").first().waitFor();
-  await page.getByTestId("play").click();
+  // Pauses in the very picture that has a packet, however slow the machine is.
+  await page.waitForFunction(() => {
+    if (!document.querySelector(".packet")) return false;
+    document.querySelector('[aria-label="Pause"]').click();
+    return true;
+  });
   await rest(page);
   const places = () =>
     page.locator(".packet__shape").evaluateAll((all) => all.map((one) => one.getAttribute("transform")));
   const before = await places();
+  assert.ok(before.length > 0);
   await page.waitForTimeout(400);
   assert.deepEqual(await places(), before);
-  await page.getByTestId("play").click();
-  await page.waitForFunction((n) => document.querySelectorAll(".cell.live").length > n, 0);
+  await button(page, "Play").click();
+  await page.locator(".cell.live").waitFor();
 });

@@ -1,4 +1,4 @@
-// Stepping through a demonstration: the keys of a remote, marks on the scrubber, conditions to run to, faults
+// Stepping through a demonstration: the keys of a remote, marks on the timeline, conditions to run to, faults
 // set in advance, and a reload in the middle.
 
 import assert from "node:assert/strict";
@@ -6,10 +6,12 @@ import { after, before, test } from "node:test";
 import { startHost } from "./support/host.mjs";
 import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
 import {
-  button, caption, cells, clock, inspector, publishAndRest, rest, select, stageFor, type,
+  button, caption, cells, clock, fault, hopForward, inspector, more, openMenu, openTab, publishAndRest, rest,
+  select, stageFor, timeline, type,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
+const still = { reducedMotion: "reduce" };
 
 /** Presses a key of a remote control, and waits until the step is shown. */
 async function press(page, key = "PageDown") {
@@ -18,17 +20,17 @@ async function press(page, key = "PageDown") {
 }
 
 /** Presses the key until the caption says something; the captions on the way. */
-async function pressUntil(page, pattern, most = 12) {
+async function pressUntil(page, pattern, { key, most = 12 } = {}) {
   const said = [];
   while (said.length < most) {
-    await press(page);
+    await press(page, key);
     said.push(await caption(page));
     if (pattern.test(said.at(-1))) return said;
   }
   throw new Error(`never said ${pattern}:\n${said.join("\n")}`);
 }
 
-journey("a remote control steps from the worker's death to the redelivery", async (page) => {
+journey("the keys step from the worker's death to the redelivery", async (page) => {
   const worker = page.getByRole("button", { name: /^app worker-1/ });
   for (let n = 0; n < 20; n += 1) {
     if (/working on 1/.test((await worker.getAttribute("aria-label")) ?? "")) break;
@@ -36,97 +38,105 @@ journey("a remote control steps from the worker's death to the redelivery", asyn
   }
   await worker.click();
   await button(page, "Kill worker-1").click();
+  await rest(page);
+  const result = await caption(page);
+  const back = await pressUntil(page, /worker-1 (crashes|is killed)/, { key: "ArrowLeft" });
   const dead = await clock(page);
-  await page.waitForTimeout(300);
-  assert.equal(await clock(page), dead, "a fault does not start the clock");
-  const said = await pressUntil(page, /again/);
-  assert.ok(said.length <= 3, said.join("\n"));
-  await press(page, "PageUp");
+  assert.match([result, ...back].join("\n"), /again/);
+  assert.ok(back.length <= 4, back.join("\n"));
+  // The keys of a remote control go by whole actions.
+  await press(page, "PageDown");
+  assert.equal(await caption(page), result);
   await press(page, "PageUp");
   assert.ok((await clock(page)) <= dead);
-}, { query: "?scene=work-queue" });
+}, { query: "?scene=work-queue", ...still });
 
 journey("the keys step wherever the focus is", async (page) => {
-  await page.getByTestId("publish").click();
-  await rest(page);
+  for (let n = 0; n < 3; n += 1) await publishAndRest(page);
   const moves = async (key, what) => {
-    const before = await clock(page);
+    const before = await timeline(page).inputValue();
     await press(page, key);
-    assert.notEqual(await clock(page), before, what);
+    assert.notEqual(await timeline(page).inputValue(), before, what);
   };
-  await page.getByTestId("scrub").click();
+  const focused = () => page.evaluate(() => document.activeElement.ariaLabel);
+  await timeline(page).click();
   await press(page, "End");
-  await moves("PageUp", "after a click on the scrubber");
-  await moves("ArrowLeft", "after a click on the scrubber");
-  await page.getByTestId("pace").selectOption("flow-4");
-  await page.getByTestId("pace").focus();
-  await moves("PageDown", "in the list of paces");
-  assert.equal(await page.getByTestId("pace").inputValue(), "flow-4");
+  await moves("PageUp", "after a click on the timeline");
+  await moves("ArrowLeft", "after a click on the timeline");
+  const speed = page.getByLabel("Speed");
+  await speed.selectOption("speed-2");
+  await speed.focus();
+  await moves("PageDown", "in the list of speeds");
+  assert.equal(await speed.inputValue(), "speed-2");
+  await openTab(page, "Console");
   await page.locator("#console-input").fill("stream ls");
   await moves("PageUp", "while typing");
   assert.equal(await page.locator("#console-input").inputValue(), "stream ls");
   // After a click with the mouse, single keys work as well.
-  await button(page, "Next step").click();
+  await button(page, "One moment forward").click();
   await rest(page);
   assert.equal(await page.evaluate(() => document.activeElement.id), "stage");
   await moves("ArrowLeft", "after a click on a button");
   // For keyboard users, the focus stays.
-  await button(page, "Next step").focus();
-  await page.keyboard.press("Enter");
-  await rest(page);
-  assert.equal(await page.evaluate(() => document.activeElement.ariaLabel), "Next step");
-  const scrub = page.getByTestId("scrub");
-  await scrub.focus();
-  await page.keyboard.press("ArrowLeft");
-  assert.equal(await page.evaluate(() => document.activeElement.dataset.testid), "scrub");
-});
+  await button(page, "One moment forward").focus();
+  await moves("Enter", "on a button");
+  assert.equal(await focused(), "One moment forward");
+  await timeline(page).focus();
+  await moves("ArrowLeft", "on the timeline");
+  assert.equal(await focused(), "Timeline");
+}, still);
 
-journey("marks on the scrubber tell what happened, and lead there", async (page) => {
+journey("labels on the timeline tell what happened, and lead there", async (page) => {
   await publishAndRest(page);
-  const marks = page.getByTestId("marks").getByRole("button", { includeHidden: true });
-  assert.ok((await marks.count()) >= 3);
-  await marks.last().hover();
-  const told = await page.locator(".marks__told").innerText();
-  assert.ok(told.length > 10);
-  await marks.first().click();
-  const [first, end] = [await clock(page), await marks.last().click().then(() => clock(page))];
-  assert.ok(first < end, `${first} ${end}`);
+  const labels = page.locator(".timeline__label");
+  assert.ok((await labels.count()) >= 3);
+  const times = [];
+  for (const label of [labels.first(), labels.last()]) {
+    const told = await label.getAttribute("title");
+    assert.ok(told.length > 10);
+    await label.click();
+    assert.equal(await caption(page), told);
+    times.push(await clock(page));
+  }
+  assert.ok(times[0] < times[1], times.join(" "));
   assert.deepEqual(await accessibilityFindings(page), []);
-});
+}, still);
 
 journey("it runs until what was chosen or typed happens", async (page) => {
-  await page.keyboard.press("PageDown");
+  // Going hop by hop keeps the election from being played at once.
+  await hopForward(page);
+  await fault(page, /^Kill leader/);
   await select(page, ".tape [data-stop]", "ORDERS");
-  const leader = page.locator(".server.crowned").first();
-  await leader.locator("[data-stop]").click();
-  await inspector(page).getByRole("button", { name: /^Kill/ }).first().click();
-  await select(page, ".tape [data-stop]", "ORDERS");
-  await page.getByLabel("Run until …").click();
-  const list = page.getByTestId("until");
+  assert.equal(await page.locator(".server.crowned:not(.down)").count(), 0);
+  const list = (await openMenu(page, "Playback")).getByRole("group", { name: "Run until" });
+  await list.waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
   await list.getByRole("button", { name: "ORDERS has a leader" }).click();
   await rest(page);
   await page.locator(".server.crowned:not(.down)").first().waitFor();
   await type(page, "until event nonsense");
   await page.getByTestId("console-output").getByText(/event "nonsense" is not known/).waitFor();
-});
+}, still);
 
 journey("a leader is killed between append and reply, as set in advance", async (page) => {
-  await press(page);
   const leader = page.locator(".server.crowned").first();
   await leader.locator(".server__hex").click({ button: "right" });
   await page.getByRole("menuitem", { name: "Kill after it appends, before it replies" }).click();
   await page.getByTestId("publish").click();
-  const said = await pressUntil(page, /crashes/);
+  await rest(page);
+  await press(page, "Home");
+  const said = await pressUntil(page, /crashes/, { key: "ArrowRight" });
   assert.ok(said.length <= 3, said.join("\n"));
-  await pressUntil(page, /leads ORDERS|majority/);
+  assert.equal(await cells(page), 0);
+  await pressUntil(page, /leads ORDERS|majority/, { key: "ArrowRight" });
+  await press(page, "End");
   assert.equal(await cells(page), 1, "the order is stored, although there was no ack");
-});
+}, still);
 
 test("a reload keeps the session, and another day it can be continued", async () => {
   const host = await startHost();
   const browser = await launch();
-  const { page, problems, close } = await newPage(browser, host.origin);
+  const { page, problems, close } = await newPage(browser, host.origin, still);
   try {
     const open = async (address) => {
       await page.goto(host.url + address);
@@ -162,7 +172,7 @@ test("a reload keeps the session, and another day it can be continued", async ()
     await started(page);
     await press(page, "End");
     assert.equal(await cells(page), 1);
-    await button(page, "Start afresh").click();
+    await more(page, "Restart this scene");
     assert.equal(await cells(page), 0);
     await page.reload();
     await started(page);
