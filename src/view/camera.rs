@@ -200,7 +200,9 @@ mod tests {
         }
 
         #[test]
-        fn fingers_that_keep_their_distance_pan(view in viewport(), a in point(), b in point(), by in point()) {
+        fn fingers_that_keep_their_distance_pan(
+            view in viewport(), a in point(), b in point(), by in point(),
+        ) {
             let moved = [a, b].map(|at| Point::new(at.x + by.x, at.y + by.y));
             let (pinched, panned) = (with(&view, view.pinched([a, b], moved)), with(&view, view.panned(by)));
             prop_assert!(pinched.visible.centre().distance(panned.visible.centre()) < 1e-3);

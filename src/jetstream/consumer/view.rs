@@ -42,8 +42,8 @@ pub struct PendingView {
 }
 
 impl Consumer {
-    /// Returns the sequences that were delivered more than once and are not acknowledged, each with the number
-    /// of its deliveries. Those given up after `max_deliver` are among them.
+    /// Returns the sequences that were delivered more than once and are not acknowledged, each with the
+    /// number of its deliveries. Those given up after `max_deliver` are among them.
     pub fn redelivered(&self) -> impl Iterator<Item = (u64, u64)> {
         let again =
             self.lead.as_ref().map_or(self.record.redelivered(), |lead| lead.acks().redelivered());

@@ -177,8 +177,8 @@ fn columns(count: usize, w: f64) -> usize {
     (1..=wanted).rfind(|columns| fit_in_a_row(*columns, w)).unwrap_or(1)
 }
 
-/// Returns the width of an app's pill, which has room for the longest name and a button, and the number beside
-/// each other.
+/// Returns the width of an app's pill, which has room for the longest name and a button, and the number
+/// beside each other.
 fn pills(cluster: &ClusterSlots, w: f64) -> (f64, usize) {
     let names = cluster.apps.iter().map(|(name, _)| TextStyle::Name.width(name) + 52.0);
     let least = names.fold(if w < 450.0 { 108.0 } else { 150.0 }, f64::max).min(w);

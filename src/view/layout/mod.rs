@@ -6,8 +6,8 @@
 //! smaller, down to its natural size, and then the picture grows beyond the stage. Nothing is left out.
 //!
 //! A cluster is drawn in full, or as a summary: its servers, streams and apps in a few rows. Clusters are
-//! summaries if they cannot stand beside each other, or if there are many with many streams; the user can fold
-//! and unfold each.
+//! summaries if they cannot stand beside each other, or if there are many with many streams; the user can
+//! fold and unfold each.
 
 pub(crate) mod edges;
 mod full;
@@ -137,7 +137,7 @@ fn is_crowded(all: &[&ClusterSlots], stage: Rect) -> bool {
         && !Layout::around(full::grid(all, stage, 1), stage).fits()
 }
 
-/// Returns the factor by which this many clusters are drawn larger, as long as they have few streams and apps.
+/// Returns the factor by which this many clusters are drawn larger, while they have few streams and apps.
 fn scale(clusters: usize, stage: Rect) -> f64 {
     let width = match clusters {
         0 | 1 => 640.0,

@@ -42,8 +42,8 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// Returns the box of a thing with its name; none if it is not on the stage. That of a cluster is its first
-    /// line; that of a message or consumer that is not drawn is its stream's.
+    /// Returns the box of a thing with its name; none if it is not on the stage. That of a cluster is its
+    /// first line; that of a message or consumer that is not drawn is its stream's.
     pub fn place_of(&self, entity: &Entity) -> Option<Rect> {
         let around = |at: Point| Rect::new(at.x, at.y, 0.0, 0.0).grow(12.0);
         let tape = |cluster: usize, name: &Arc<str>| {

@@ -88,7 +88,7 @@ fn between_servers(
     let distance = a.centre.distance(b.centre);
     let row = view.layout.clusters.get(cluster_a).is_some_and(|c| c.row);
     let bend = if same { 0.0 } else { 0.18 * distance.min(300.0) };
-    // In a ring, links are straight. Elsewhere they bend until they pass above the servers between their ends.
+    // In a ring, links are straight. Elsewhere they bend until they pass above the other servers.
     let bends = (0..if same && !row { 1 } else { 8 }).map(|more| bend + 24.0 * f64::from(more));
     let controls = bends.map(|bend| Point::new(middle.x, middle.y - bend));
     let control = clear_of(servers, [a.centre, b.centre], controls).unwrap_or(middle);
