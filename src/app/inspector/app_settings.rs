@@ -184,7 +184,7 @@ fn field(
     }
 }
 
-/// Changes a setting. If the value is refused, the old one is returned, and the reason is shown below the field.
+/// Changes a setting. If the value is refused, returns the old one, and shows the reason below the field.
 fn set_value(
     player: PlayerHandle,
     client: &str,

@@ -76,12 +76,13 @@ pub(crate) fn Inspector() -> impl IntoView {
         Some((entity, shown))
     });
     view! {
-        {move || head.get().map(header)}
-        {move || switch.get().flatten().map(|(stream, shown)| view_switch(player, stream, shown))}
+        <div class="insp__top">
+            {move || head.get().map(header)}
+            {move || switch.get().flatten().map(|(stream, shown)| view_switch(player, stream, shown))}
+        </div>
         {move || stats.get().map(stat_list)}
         {move || actions.get().map(|actions| action_group(player, actions))}
         {move || labelled_actions.get().map(|(entity, _)| action_buttons(player, &entity))}
-        {move || any.get().then(|| more_faults(player, more))}
         <AppSettings/>
         <LinkSliders/>
         <Files/>
@@ -104,6 +105,7 @@ pub(crate) fn Inspector() -> impl IntoView {
                     }
                 })
         }}
+        {move || any.get().then(|| more_faults(player, more))}
         <CodeSection/>
     }.into_any()
 }

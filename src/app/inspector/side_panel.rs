@@ -22,6 +22,8 @@ const COVERED: f64 = 360.0;
 struct Place {
     left: bool,
     top: bool,
+    /// The free height between the thing and that edge of the stage, in pixels.
+    room: u32,
 }
 
 impl Place {
@@ -36,7 +38,8 @@ impl Place {
             // A thing as wide as the stage has its name and its first messages at the left.
             _ => before > after && before > COVERED / 2.0,
         };
-        Some(Self { left, top: thing.top() - stage.top() > stage.bottom() - thing.bottom() })
+        let (above, below) = (thing.top() - stage.top(), stage.bottom() - thing.bottom());
+        Some(Self { left, top: above > below, room: above.max(below) as u32 })
     }
 }
 
@@ -54,13 +57,21 @@ pub(crate) fn SidePanel() -> impl IntoView {
     });
     let place = RwSignal::new(Place::default());
     Effect::new(move |_| {
-        let Some(entity) = selection.get() else { return place.set(Place::default()) };
         // A form would hide the inspector of the new selection.
-        overlays.form.set(None);
-        // A new thing is drawn first.
-        request_animation_frame(move || {
+        if selection.with(Option::is_some) {
+            overlays.form.set(None);
+        }
+    });
+    Effect::new(move |_| {
+        // The drawer changes the size of the stage.
+        panels.tab.track();
+        panels.height.track();
+        let Some(entity) = selection.get() else { return place.set(Place::default()) };
+        // The stage is measured and drawn first.
+        let look = move || {
             place.try_update(|place| *place = place.away_from(&entity).unwrap_or(*place));
-        });
+        };
+        request_animation_frame(move || request_animation_frame(look));
     });
     // In a narrow window, the panel covers a lesson's text. It closes when the lesson has more to say.
     let covers_text =
@@ -91,7 +102,12 @@ pub(crate) fn SidePanel() -> impl IntoView {
         }
     };
     view! {
-        <div class="side" class:left=move || place.get().left class:top=move || place.get().top>
+        <div
+            class="side"
+            class:left=move || place.get().left
+            class:top=move || place.get().top
+            style=("--room", move || format!("{}px", place.get().room))
+        >
             {move || is_shown.get().then(inspector)}
             <ActionForm/>
         </div>

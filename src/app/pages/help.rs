@@ -3,7 +3,7 @@
 use leptos::html::Div;
 use leptos::prelude::*;
 
-use crate::app::state::keys::BINDINGS;
+use crate::app::state::keys::{BINDINGS, STAGE_KEYS};
 use crate::app::widgets::dialog::{Dialog, checkbox};
 
 /// The help dialog.
@@ -34,20 +34,16 @@ pub(crate) fn HelpDialog(
 
 /// Returns the list of keys, and the switch for single characters.
 fn keys(characters: RwSignal<bool>) -> impl IntoView {
+    let row = |(label, description): (&'static str, &'static str)| {
+        view! { <tr><th scope="row"><kbd>{label}</kbd></th><td>{description}</td></tr> }
+    };
+    let everywhere = BINDINGS.iter().map(|binding| (binding.label, binding.description));
     view! {
         <table class="help__keys">
+            <tbody>{everywhere.map(row).collect_view()}</tbody>
             <tbody>
-                {BINDINGS
-                    .iter()
-                    .map(|binding| {
-                        view! {
-                            <tr>
-                                <th scope="row"><kbd>{binding.label}</kbd></th>
-                                <td>{binding.description}</td>
-                            </tr>
-                        }
-                    })
-                    .collect_view()}
+                <tr><th scope="rowgroup" colspan="2">"On the stage"</th></tr>
+                {STAGE_KEYS.iter().copied().map(row).collect_view()}
             </tbody>
         </table>
         {checkbox(characters, "Single letters and signs are shortcuts")}

@@ -58,8 +58,8 @@ const fn key(
 /// All keys.
 pub(crate) static BINDINGS: &[Binding] = &[
     key(" ", false, "Space", "Play or pause", Command(PlayerCommand::Toggle)),
-    key("ArrowRight", false, "→", "To the next step", Command(PlayerCommand::StepForward)),
-    key("ArrowLeft", false, "←", "To the previous step", Command(PlayerCommand::StepBack)),
+    key("ArrowRight", false, "→", "One moment forward", Command(PlayerCommand::StepForward)),
+    key("ArrowLeft", false, "←", "One moment back", Command(PlayerCommand::StepBack)),
     key(
         "PageDown",
         false,
@@ -76,8 +76,14 @@ pub(crate) static BINDINGS: &[Binding] = &[
     ),
     key("ArrowRight", true, "Shift →", "One hop forward", Command(PlayerCommand::HopForward)),
     key("ArrowLeft", true, "Shift ←", "One hop back", Command(PlayerCommand::HopBack)),
-    key("o", false, "O", "To the end of the operation", Command(PlayerCommand::StepOver)),
-    key("i", false, "I", "Run until nothing is open", Command(PlayerCommand::RunToIdle)),
+    key(
+        "o",
+        false,
+        "O",
+        "Run until the next request is answered",
+        Command(PlayerCommand::StepOver),
+    ),
+    key("i", false, "I", "Run until every request is answered", Command(PlayerCommand::RunToIdle)),
     key("Home", false, "Home", "To the beginning", Command(PlayerCommand::First)),
     key("End", false, "End", "To the end", Command(PlayerCommand::Last)),
     key(".", false, ".", "Play or pause", Command(PlayerCommand::Toggle)),
@@ -102,6 +108,15 @@ pub(crate) static BINDINGS: &[Binding] = &[
     key("/", false, "/", "Type a command", KeyAction::Console),
     key("?", true, "?", "Show or hide this help", KeyAction::Help),
     key("Escape", false, "Esc", "Close, or clear the selection", KeyAction::Escape),
+];
+
+/// The keys that the stage handles itself while it has the focus: their names, and what they do.
+pub(crate) static STAGE_KEYS: &[(&str, &str)] = &[
+    ("Arrows", "To the next thing; Enter selects it"),
+    ("+ −", "Zoom in or out; on a selected link, change its latency"),
+    ("Ctrl wheel", "Zoom at the pointer"),
+    ("0", "Show everything"),
+    ("Shift arrows", "Move the picture while it is zoomed in"),
 ];
 
 /// Returns the action of a key press. Single characters have none if they are switched off.

@@ -58,6 +58,9 @@ const EDIT: Command = Command {
     ..Command::new("edit", "Change the configuration of an object store", &[])
 };
 
+const OBJECT_METADATA: Flag =
+    Flag::new("metadata", Kind::Pair, "Only here: metadata, as name=value").many();
+
 const PUT: Command = Command {
     verb: Verb::ObjectPut,
     script: Some(transfer::put),
@@ -75,7 +78,7 @@ const PUT: Command = Command {
         Flag::new("text", Kind::Text, "Use this text as content"),
         Flag::new("size", Kind::Bytes, "Only here: use this many random bytes instead of a file"),
         Flag::new("seed", Kind::Number, "Choose other random bytes").default("0"),
-        Flag::new("metadata", Kind::Pair, "Only here: metadata, as name=value").many(),
+        OBJECT_METADATA,
     ]],
     ..Command::new(
         "put",
@@ -140,10 +143,10 @@ const WATCH: Command = Command {
 const META: Command = Command {
     script: Some(change::meta),
     args: &[Arg { required: true, ..BUCKET }, Arg { required: true, ..OBJECT_NAME }],
-    flags: &[&[DESCRIPTION, HEADER]],
+    flags: &[&[DESCRIPTION, HEADER, OBJECT_METADATA]],
     ..Command::new(
         "meta",
-        "Change an object's description and headers",
+        "Change an object's description, headers and metadata",
         &[OWN, "store.UpdateMeta(…). It replaces all of them; the chunks stay."],
     )
 };

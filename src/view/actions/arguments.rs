@@ -97,6 +97,10 @@ impl<'a> Selection<'a> {
                 let lines = self.object()?.info.header_lines().into_iter();
                 lines.map(|(name, value)| format!("{name}:{value}")).collect::<Vec<_>>().join("\n")
             }
+            "metadata" => {
+                let pairs = self.object()?.info.metadata.into_iter();
+                pairs.map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join("\n")
+            }
             "received" => self.received()?.delivery.stream_seq.to_string(),
             "from" => self.received()?.delivery.stream.to_string(),
             "by" => self.received()?.delivery.consumer.to_string(),

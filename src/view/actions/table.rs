@@ -187,7 +187,8 @@ pub const ACTIONS: &[MenuAction] = &[
     action(
         AppliesTo::Store,
         "Put object",
-        "object put {store} --name=?{new:model}.bin --size=?512KB --description=? --header=?",
+        "object put {store} --name=?{new:model}.bin --size=?512KB --description=? --metadata=? \
+         --header=?",
     ),
     action(AppliesTo::Store, "List objects", "object ls {store}"),
     action(AppliesTo::Store, "Watch", "object watch {store}"),
@@ -195,11 +196,12 @@ pub const ACTIONS: &[MenuAction] = &[
     action(AppliesTo::Store, "Delete store", "object del {store} --force"),
     action(AppliesTo::Object, "Get", "object get {store} {object}"),
     action(AppliesTo::Object, "Show details", "object info {store} {object}"),
-    // The command replaces both.
+    // The command replaces all three.
     action(
         AppliesTo::Object,
         "Describe",
-        "object meta {store} {object} --description=?{description} --header=?{headers}",
+        "object meta {store} {object} --description=?{description} --metadata=?{metadata} \
+         --header=?{headers}",
     ),
     action(AppliesTo::Object, "Rename", "object rename {store} {object} ?{object}"),
     action(AppliesTo::Object, "Link to it", "object link {store} ?latest {store} {object}"),

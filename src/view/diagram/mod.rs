@@ -1,7 +1,7 @@
 //! The space-time diagram: lanes, arrows and marks around the current moment.
 //!
-//! It reads the trace of a later world of the branch, so that events after the current moment are there as well,
-//! and draws only what is in the window.
+//! It reads the trace of a later world of the branch, so that events after the current moment are there as
+//! well, and draws only what is in the window.
 
 pub mod axis;
 pub(crate) mod lanes;

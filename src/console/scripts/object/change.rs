@@ -9,6 +9,7 @@ use super::{content, done, op, show};
 
 /// `nats object meta`
 pub(crate) fn meta(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    content::check_metadata(run, line)?;
     update(run, line, content::meta(line))
 }
 

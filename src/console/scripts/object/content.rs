@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use crate::client::Dialect;
 use crate::client::object::{Content, MAX_SIZE, ObjectMeta};
 use crate::console::format::quoted;
 use crate::console::scripts::Invocation;
@@ -34,6 +35,16 @@ pub(super) fn content(run: &mut Run<'_>, line: &Invocation) -> ScriptResult<Cont
     run.hint("There is no disk here. Give the content with --text or its size with --size,");
     run.hint("or drop a file on the page and name it here.");
     Err(stop)
+}
+
+/// Refuses `--metadata` where the client library would drop it.
+pub(super) fn check_metadata(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    if run.dialect() == Dialect::Python && !line.all("metadata").is_empty() {
+        return Err(
+            run.fail("this app uses nats-py, which has no metadata; use -H, or type as cli")
+        );
+    }
+    Ok(())
 }
 
 /// Returns the object's metadata from a line's flags.

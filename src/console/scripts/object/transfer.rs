@@ -21,11 +21,7 @@ pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if line.bytes("chunk-size").is_some_and(|size| u32::try_from(size).is_err()) {
         return Err(run.fail("--chunk-size has to be between 0 and 4 GiB"));
     }
-    if run.dialect() == crate::client::Dialect::Python && !line.all("metadata").is_empty() {
-        return Err(
-            run.fail("this app uses nats-py, which has no metadata; use -H, or type as cli")
-        );
-    }
+    super::content::check_metadata(run, line)?;
     let content = content(run, line)?;
     match tried(run, Op { show_deleted: true, ..op(OpKind::Info, bucket, name) })? {
         Ok((ObjectResult::Info(info, at), _)) if !info.deleted && !line.on("force") => {

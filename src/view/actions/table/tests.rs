@@ -238,13 +238,17 @@ fn actions_in_another_region_happen_there() {
 }
 
 #[test]
-fn a_new_description_keeps_the_headers() {
+fn a_new_description_keeps_headers_and_metadata() {
     let mut world = world(scenes::object_store());
-    run(&mut world, "object put assets a.txt --text a --description old -H A:1 -H B:2");
+    run(
+        &mut world,
+        "object put assets a.txt --text a --description old -H A:1 -H B:2 --metadata v=3",
+    );
     let meta = (1..30).map(|seq| message("OBJ_assets", seq)).find(|message| {
         Selection::new(&world, message, TYPIST).value("object").as_deref() == Some("a.txt")
     });
     let describe = line(&world, &meta.unwrap(), "Describe");
-    let wanted = "nats object meta assets a.txt --description old --header A:1 --header B:2";
+    let wanted =
+        "nats object meta assets a.txt --description old --metadata v=3 --header A:1 --header B:2";
     assert_eq!(describe, wanted);
 }
