@@ -144,6 +144,18 @@ fn Tab(tab: DrawerTab) -> impl IntoView {
     }
 }
 
+fn percent_of_window(pixels: i32) -> f64 {
+    let window = document().document_element().map_or(1, |page| page.client_height().max(1));
+    100.0 * f64::from(pixels) / f64::from(window)
+}
+
+/// Returns the height of the open tab in percent. It is less than the chosen one if the stage has no more
+/// room to give.
+fn shown_height() -> f64 {
+    let panel = query::<web_sys::Element>(".drawer__panel");
+    percent_of_window(panel.map_or(0, |panel| panel.client_height()))
+}
+
 /// The upper edge of the drawer, which is dragged or moved with the arrow keys.
 #[component]
 fn Splitter(
@@ -154,21 +166,19 @@ fn Splitter(
     let resize = move |percent: f64| {
         panels.height.set(Some(percent.round().clamp(HEIGHTS.0.into(), HEIGHTS.1.into()) as u8));
     };
-    // The pointer's place and the height in pixels when the drag began.
-    let held = StoredValue::new(None::<(i32, i32)>);
+    // The pointer's place and the height when the drag began.
+    let held = StoredValue::new(None::<(i32, f64)>);
     let begin = move |event: web_sys::PointerEvent| {
-        let Some(panel) = query::<web_sys::Element>(".drawer__panel") else { return };
-        held.set_value(Some((event.client_y(), panel.client_height())));
+        held.set_value(Some((event.client_y(), shown_height())));
         let _ = event_target::<web_sys::Element>(&event).set_pointer_capture(event.pointer_id());
     };
     let drag = move |event: web_sys::PointerEvent| {
-        if let Some(((y, pixels), page)) = held.get_value().zip(document().document_element()) {
-            let pixels = f64::from(pixels + y - event.client_y());
-            resize(100.0 * pixels / f64::from(page.client_height().max(1)));
+        if let Some((y, before)) = held.get_value() {
+            resize(before + percent_of_window(y - event.client_y()));
         }
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
-        let now = f64::from(height.get_untracked());
+        let now = shown_height();
         resize(match event.key().as_str() {
             "ArrowUp" => now + KEY_STEP,
             "ArrowDown" => now - KEY_STEP,
