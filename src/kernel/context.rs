@@ -255,6 +255,16 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
         self.core.exits.push(Exit { process: self.me, cause: self.cause, again: None });
     }
 
+    /// Ends the process as [`Context::exit`] does if [`OneShotFault::Crash`] is set for it, and returns
+    /// whether it is. It is for a moment at which the process sends no frame that the fault could hit.
+    pub fn crash_if_set(&mut self) -> bool {
+        let shots = &mut self.core.one_shots;
+        let at = shots.iter().position(|set| (set.0, set.1) == (self.me, OneShotFault::Crash));
+        let Some((process, _, cause)) = at.map(|at| shots.remove(at)) else { return false };
+        self.core.exits.push(Exit { process, cause, again: None });
+        true
+    }
+
     /// Ends the process as [`Context::exit`] does. Its supervisor starts it again after this span, unless
     /// somebody else does before.
     pub fn exit_and_start_again(&mut self, after: Span) {

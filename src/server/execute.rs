@@ -196,6 +196,12 @@ impl Server {
         let Some(stream) = self.streams.get_mut(name) else { return };
         let mut effects = Effects::with_capacity(4);
         stream.apply(command, index, self.cluster.domain(), &mut effects);
+        // A replicated stream has appended the message when it sends it to its followers.
+        let is_stored = |effect: &Effect| matches!(effect, Effect::Note(Note::Stored { .. }));
+        if index == 0 && effects.iter().any(is_stored) && cx.crash_if_set() {
+            effects.retain(|effect| matches!(effect, Effect::Note(_)));
+            return self.execute(cx, effects);
+        }
         self.execute(cx, effects);
         let trace = self.cluster.router.traces.applied(name, index);
         if let Some(trace) = trace.filter(|_| self.streams.led(name).is_some()) {

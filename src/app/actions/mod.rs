@@ -10,5 +10,4 @@ pub(crate) mod files;
 pub(crate) mod form;
 pub(crate) mod link_sliders;
 pub(crate) mod present;
-pub(crate) mod run_until;
 pub(crate) mod share;

@@ -13,7 +13,7 @@ use super::help::HelpDialog;
 use super::lesson_cards::{ContinueButton, LessonCards};
 use crate::app::actions::context_menu::ContextMenu;
 use crate::app::browser::theme::Theme;
-use crate::app::panels::caption::Caption;
+use crate::app::playback::Caption;
 use crate::app::stage::Stage;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
@@ -139,7 +139,7 @@ fn Hero() -> impl IntoView {
                 <ContextMenu/>
             </div>
             <div class="hero__play">
-                <button type="button" class="tb play" aria-label=word title=word data-testid="hero-play" on:click=press>
+                <button type="button" class="round play" aria-label=word title=word data-testid="hero-play" on:click=press>
                     {move || {
                         if playback.get().0 { Icon::Pause.view() } else { Icon::Play.view() }
                     }}

@@ -5,10 +5,9 @@ use leptos::prelude::*;
 
 use super::about_scene::FirstStepHint;
 use super::drawer::Drawer;
-use super::lesson::{LessonColumn, Moments, Story};
+use super::lesson::LessonColumn;
 use crate::app::inspector::side_panel::SidePanel;
-use crate::app::panels::caption::Caption;
-use crate::app::panels::playback_bar::PlaybackBar;
+use crate::app::playback::{Caption, PlaybackBar};
 use crate::app::stage::live_region::LiveRegion;
 use crate::app::stage::play_area::PlayArea;
 use crate::app::state::handle::PlayerHandle;
@@ -37,7 +36,6 @@ pub(super) fn Workspace(
     let is_guided = Memo::new(move |_| {
         lesson.with(|view| view.as_ref().is_some_and(|view| !view.panels.console))
     });
-    provide_context(super::lesson::LessonPanels { details: RwSignal::new(false) });
     view! {
         <main class="workspace" class:guided=is_guided class:loading=is_loading class:reading=panels.text>
             <LiveRegion/>
@@ -45,12 +43,8 @@ pub(super) fn Workspace(
             <PlayArea stage error=loader.error/>
             <FirstStepHint/>
             <SidePanel/>
-            <div class="work__caption">
-                {move || if loader.in_lesson.get() { view! { <Story lesson/> }.into_any() } else { view! { <Caption/> }.into_any() }}
-            </div>
-            <div class="work__bar">
-                {move || if loader.in_lesson.get() { view! { <Moments/> }.into_any() } else { view! { <PlaybackBar/> }.into_any() }}
-            </div>
+            <div class="work__caption"><Caption/></div>
+            <div class="work__bar"><PlaybackBar/></div>
             <Drawer diagram/>
         </main>
     }

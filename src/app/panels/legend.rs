@@ -17,7 +17,7 @@ pub(crate) fn Legend() -> impl IntoView {
     let classes =
         Memo::new(move |_| shown.get().into_iter().map(|(class, _)| class).collect::<Vec<_>>());
     let words: Memo<LegendModel> = Memo::new(move |_| player.model.read().stage.legend.clone());
-    let inner = Memo::new(move |_| player.model.read().inner == Some(true));
+    let inner = Memo::new(move |_| player.model.read().inner);
     let class_row = move |class: Class| {
         let show = move |event: web_sys::Event| {
             player.dispatch(PlayerCommand::ShowClass(class, event_target_checked(&event)));

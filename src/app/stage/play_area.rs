@@ -23,7 +23,7 @@ pub(crate) fn PlayArea(
     let player = expect_context::<PlayerHandle>();
     let notice = Memo::new(move |_| player.model.read().notice.clone());
     let busy = Memo::new(move |_| player.model.read().playback.busy.clone());
-    let passing = Memo::new(move |_| player.model.read().highlights.as_ref()?.passing.clone());
+    let passing = Memo::new(move |_| player.model.read().playback.passing.clone());
     view! {
         <div class="stage" id="stage" tabindex="-1" node_ref=stage>
             <Stage files=true/>

@@ -33,7 +33,7 @@ pub enum Class {
     ReplicateAck,
     /// A request for a vote, or a vote.
     Vote,
-    /// A heartbeat of a Raft leader (an append without entries), and its answer.
+    /// A heartbeat of a Raft leader (an append without entries) and its answer, or one of a consumer.
     Heartbeat,
     /// The rest of the protocol: `CONNECT`, `SUB`, `PING`, interest between servers.
     Protocol,
@@ -111,7 +111,7 @@ impl Class {
             Self::Replicate => "the leader sends a copy",
             Self::ReplicateAck => "a server has its copy",
             Self::Vote => "servers elect a leader",
-            Self::Heartbeat => "the leader is alive",
+            Self::Heartbeat => "a leader or consumer is alive",
             Self::Protocol => "connections and subscriptions",
         }
     }
@@ -164,6 +164,11 @@ impl Class {
     /// Returns the class of a frame without its history. Every answer of a Raft follower counts as one to new
     /// entries, though it may be to a heartbeat; [`Class::of`] tells them apart.
     pub fn of_frame(frame: &Frame) -> Self {
+        // A consumer's idle heartbeats and flow control, and the end of a pull that has waited in vain.
+        let status = frame.message().and_then(Message::status);
+        if status.is_some_and(|(code, _)| matches!(code, 100 | 408)) {
+            return Self::Heartbeat;
+        }
         match frame {
             Frame::Client(ClientOp::Pub(message)) => of_published(message),
             Frame::Server(ServerOp::Msg { message, .. }) => of_delivered(message),

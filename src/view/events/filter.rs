@@ -31,13 +31,9 @@ impl Filter {
         !self.hidden.contains(&class)
     }
 
-    /// Returns whether all of [`Class::INNER`] is shown (true) or hidden (false); none if a part of it is
-    /// shown.
-    pub fn inner(&self) -> Option<bool> {
-        match Class::INNER.into_iter().filter(|class| self.shows(*class)).count() {
-            0 => Some(false),
-            n => (n == Class::INNER.len()).then_some(true),
-        }
+    /// Returns whether all of [`Class::INNER`] is shown.
+    pub fn shows_inner(&self) -> bool {
+        Class::INNER.into_iter().all(|class| self.shows(class))
     }
 
     /// Shows or hides a class. Returns false if it was so already.
@@ -109,14 +105,14 @@ mod tests {
     fn what_servers_say_among_themselves_is_hidden_where_there_are_several_clusters() {
         let one = Filter::for_clusters(1);
         assert!(one.shows(Class::Replicate) && !one.shows(Class::Heartbeat));
-        assert_eq!(one.inner(), None, "a part of it");
+        assert!(!one.shows_inner(), "only a part of it");
         let mut three = Filter::for_clusters(3);
-        assert_eq!(three.inner(), Some(false));
+        assert!(!three.shows(Class::Replicate));
         assert!(three.shows(Class::Publish) && three.shows(Class::Mirror));
         for class in Class::INNER {
             assert!(three.set(class, true));
         }
-        assert_eq!(three.inner(), Some(true));
+        assert!(three.shows_inner());
         assert!(!three.shows(Class::Protocol), "that is another matter");
     }
 }

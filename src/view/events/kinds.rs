@@ -20,8 +20,6 @@ pub(crate) struct KindInfo {
     pub weight: u8,
     /// Its mark in the diagram, and whether it is a step of its own.
     pub mark: Option<(MarkKind, bool)>,
-    /// True if it can be a milestone: see [`super::milestone`].
-    pub milestone: bool,
 }
 
 /// A mark of an event that is a step of its own.
@@ -34,13 +32,10 @@ const fn part(kind: MarkKind) -> Option<(MarkKind, bool)> {
     Some((kind, false))
 }
 
-/// A row of the table: name, weight, mark, and `milestone` if it can be one.
+/// A row of the table: name, weight, mark.
 macro_rules! row {
     ($name:literal, $weight:literal, $mark:expr) => {
-        const { &KindInfo { name: $name, weight: $weight, mark: $mark, milestone: false } }
-    };
-    ($name:literal, $weight:literal, $mark:expr, milestone) => {
-        const { &KindInfo { name: $name, weight: $weight, mark: $mark, milestone: true } }
+        const { &KindInfo { name: $name, weight: $weight, mark: $mark } }
     };
 }
 
@@ -48,27 +43,27 @@ macro_rules! row {
 pub(crate) fn of(event: &Event) -> &'static KindInfo {
     use MarkKind::{Fault, Healed, Input};
     match &event.kind {
-        EventKind::Started => row!("started", 66, step(Healed), milestone),
+        EventKind::Started => row!("started", 66, step(Healed)),
         EventKind::Dialled { .. } => row!("connecting", 0, None),
         EventKind::Opened { .. } => row!("opened", 0, None),
         EventKind::Closed { .. } => row!("closed", 0, None),
         EventKind::Sent { .. } => row!("sent", 0, None),
         EventKind::Arrived { .. } => row!("arrived", 35, None),
-        EventKind::Dropped { .. } => row!("lost", 40, None, milestone),
+        EventKind::Dropped { .. } => row!("lost", 40, None),
         EventKind::Retransmitted { .. } => row!("sent again", 10, None),
         EventKind::Timer(_) => row!("timer", 0, None),
-        EventKind::Input(_) => row!("input", 20, step(Input), milestone),
-        EventKind::Crashed { .. } => row!("crash", 100, step(Fault), milestone),
-        EventKind::Removed => row!("removed", 100, step(Input), milestone),
-        EventKind::Paused => row!("paused", 100, step(Fault), milestone),
-        EventKind::Resumed => row!("resumed", 100, step(Healed), milestone),
-        EventKind::OneShotSet { .. } => row!("fault set", 100, step(Fault), milestone),
-        EventKind::OneShotsCleared => row!("faults cleared", 100, step(Healed), milestone),
-        EventKind::LinkCut { .. } => row!("link cut", 100, step(Fault), milestone),
-        EventKind::LinkBlocked { .. } => row!("link blocked", 100, step(Fault), milestone),
-        EventKind::LinkHealed { .. } => row!("link healed", 100, step(Healed), milestone),
-        EventKind::LinkChanged { .. } => row!("link changed", 100, step(Healed), milestone),
-        EventKind::Endless => row!("endless loop", 100, step(Fault), milestone),
+        EventKind::Input(_) => row!("input", 20, step(Input)),
+        EventKind::Crashed { .. } => row!("crash", 100, step(Fault)),
+        EventKind::Removed => row!("removed", 100, step(Input)),
+        EventKind::Paused => row!("paused", 100, step(Fault)),
+        EventKind::Resumed => row!("resumed", 100, step(Healed)),
+        EventKind::OneShotSet { .. } => row!("fault set", 100, step(Fault)),
+        EventKind::OneShotsCleared => row!("faults cleared", 100, step(Healed)),
+        EventKind::LinkCut { .. } => row!("link cut", 100, step(Fault)),
+        EventKind::LinkBlocked { .. } => row!("link blocked", 100, step(Fault)),
+        EventKind::LinkHealed { .. } => row!("link healed", 100, step(Healed)),
+        EventKind::LinkChanged { .. } => row!("link changed", 100, step(Healed)),
+        EventKind::Endless => row!("endless loop", 100, step(Fault)),
         EventKind::Note(Note::Server(note)) => of_server(note),
         EventKind::Note(Note::Client(note)) => of_client(note),
     }
@@ -83,9 +78,9 @@ fn of_server(note: &server::Note) -> &'static KindInfo {
         Note::Committed { .. } => row!("committed", 74, part(Committed)),
         Note::Campaigned { .. } => row!("campaign", 90, step(Election)),
         Note::Voted { .. } => row!("vote", 73, part(Election)),
-        Note::Elected { .. } => row!("elected", 95, step(Elected), milestone),
+        Note::Elected { .. } => row!("elected", 95, step(Elected)),
         Note::LostLeadership { .. } => row!("leadership lost", 92, step(Election)),
-        Note::QuorumLost { .. } => row!("quorum lost", 92, step(Election), milestone),
+        Note::QuorumLost { .. } => row!("quorum lost", 92, step(Election)),
         Note::SnapshotInstalled { .. } => row!("snapshot installed", 80, part(Stream)),
         Note::StreamCreated { .. } => row!("stream created", 78, part(Stream)),
         Note::StreamRestored { .. } => row!("stream restored", 78, part(Stream)),
@@ -93,14 +88,14 @@ fn of_server(note: &server::Note) -> &'static KindInfo {
         Note::StreamDeleted { .. } => row!("stream deleted", 86, part(Stream)),
         Note::CopyRemoved { .. } => row!("copy removed", 86, part(Stream)),
         Note::MembersChanged { .. } => row!("members changed", 88, part(Stream)),
-        Note::Stored { .. } => row!("stored", 72, part(Stored), milestone),
-        Note::Unwanted { .. } => row!("not stored", 84, part(Refused), milestone),
+        Note::Stored { .. } => row!("stored", 72, part(Stored)),
+        Note::Unwanted { .. } => row!("not stored", 84, part(Refused)),
         Note::Staged { .. } => row!("held in batch", 71, None),
         Note::BatchAbandoned { .. } => row!("batch abandoned", 84, part(Refused)),
-        Note::Duplicate { .. } => row!("duplicate", 84, part(Refused), milestone),
-        Note::Rejected { .. } => row!("rejected", 84, part(Refused), milestone),
+        Note::Duplicate { .. } => row!("duplicate", 84, part(Refused)),
+        Note::Rejected { .. } => row!("rejected", 84, part(Refused)),
         // A removal by a limit belongs to the message that was stored; one by age is a step of its own.
-        Note::Removed { reason: Removal::Age, .. } => row!("removed", 60, step(Stream), milestone),
+        Note::Removed { reason: Removal::Age, .. } => row!("removed", 60, step(Stream)),
         Note::Removed { .. } => row!("removed", 60, part(Stream)),
         Note::NoResponders { .. } => row!("no responders", 84, part(Refused)),
         Note::Traced { .. } => row!("traced", 83, None),
@@ -109,8 +104,8 @@ fn of_server(note: &server::Note) -> &'static KindInfo {
         Note::ApiHandled { .. } => row!("API request", 30, None),
         Note::Consumer { what, .. } => of_consumer(what),
         Note::Sourcing { what, .. } => of_sourcing(what),
-        Note::MessagesDropped { .. } => row!("messages dropped", 96, step(Fault), milestone),
-        Note::EntriesDropped { .. } => row!("log cut short", 96, step(Fault), milestone),
+        Note::MessagesDropped { .. } => row!("messages dropped", 96, step(Fault)),
+        Note::EntriesDropped { .. } => row!("log cut short", 96, step(Fault)),
     }
 }
 
@@ -122,13 +117,13 @@ const fn of_consumer(what: &ConsumerNote) -> &'static KindInfo {
         ConsumerNote::Deleted => row!("consumer deleted", 83, part(Stream)),
         ConsumerNote::CopyRemoved => row!("copy removed", 83, part(Stream)),
         ConsumerNote::Delivered(_) => row!("delivered", 77, None),
-        ConsumerNote::Redelivered { .. } => row!("delivered again", 82, None, milestone),
-        ConsumerNote::Acked { .. } => row!("acknowledged", 75, None, milestone),
-        ConsumerNote::Nak { .. } => row!("NAK", 81, None, milestone),
+        ConsumerNote::Redelivered { .. } => row!("delivered again", 82, None),
+        ConsumerNote::Acked { .. } => row!("acknowledged", 75, None),
+        ConsumerNote::Nak { .. } => row!("NAK", 81, None),
         ConsumerNote::InProgress { .. } => row!("in progress", 75, None),
-        ConsumerNote::Terminated { .. } => row!("terminated", 81, None, milestone),
-        ConsumerNote::AckWaitOver { .. } => row!("ack wait over", 85, step(Refused), milestone),
-        ConsumerNote::GaveUp { .. } => row!("given up", 85, step(Refused), milestone),
+        ConsumerNote::Terminated { .. } => row!("terminated", 81, None),
+        ConsumerNote::AckWaitOver { .. } => row!("ack wait over", 85, step(Refused)),
+        ConsumerNote::GaveUp { .. } => row!("given up", 85, step(Refused)),
         ConsumerNote::PullWaits { .. } => row!("pull waits", 69, None),
         ConsumerNote::PullEnded { .. } => row!("pull ended", 71, None),
         ConsumerNote::PullForgotten { .. } => row!("pull forgotten", 71, None),
@@ -140,13 +135,13 @@ const fn of_sourcing(what: &SourcingNote) -> &'static KindInfo {
     use MarkKind::{Refused, Stream};
     match what {
         SourcingNote::Asked => row!("asks its origin", 77, None),
-        SourcingNote::Following { .. } => row!("follows its origin", 77, step(Stream), milestone),
+        SourcingNote::Following { .. } => row!("follows its origin", 77, step(Stream)),
         SourcingNote::Refused { .. } => row!("origin rejects", 84, step(Refused)),
         SourcingNote::NoAnswer | SourcingNote::Stalled => row!("no contact", 84, step(Refused)),
-        SourcingNote::Lost => row!("messages lost", 84, step(Refused), milestone),
+        SourcingNote::Lost => row!("messages lost", 84, step(Refused)),
         SourcingNote::Accepted { .. } => row!("copied", 71, None),
         SourcingNote::Duplicate { .. } => row!("duplicate", 84, None),
-        SourcingNote::NotAccepted { .. } => row!("not copied", 84, step(Refused), milestone),
+        SourcingNote::NotAccepted { .. } => row!("not copied", 84, step(Refused)),
         SourcingNote::Ended => row!("not followed", 77, step(Stream)),
     }
 }
@@ -166,21 +161,21 @@ fn of_client(note: &client::Note) -> &'static KindInfo {
             // The call's caption has already said what was sent.
             Outcome::Sent { .. } => row!("ended", 0, part(Done)),
             // The result of a whole operation says more than its last step.
-            Outcome::Kv(Ok(_)) | Outcome::Object(Ok(_)) => row!("ended", 90, part(Done), milestone),
+            Outcome::Kv(Ok(_)) | Outcome::Object(Ok(_)) => row!("ended", 90, part(Done)),
             Outcome::Kv(Err(_)) | Outcome::Object(Err(_)) => {
-                row!("ended", 90, step(Refused), milestone)
+                row!("ended", 90, step(Refused))
             }
-            outcome if failed(outcome) => row!("ended", 88, step(Refused), milestone),
-            outcome if is_answered_by_error(outcome) => row!("ended", 88, part(Refused), milestone),
-            _ => row!("ended", 88, part(Done), milestone),
+            outcome if failed(outcome) => row!("ended", 88, step(Refused)),
+            outcome if is_answered_by_error(outcome) => row!("ended", 88, part(Refused)),
+            _ => row!("ended", 88, part(Done)),
         },
         Note::OrderLost { .. } => row!("out of order", 91, step(Refused)),
         Note::CaughtUp { .. } => row!("caught up", 67, None),
         Note::KvAppEvent { event, .. } => match event {
-            KvAppEvent::Leads => row!("leader", 93, step(Done), milestone),
-            KvAppEvent::StepsDown => row!("steps down", 93, step(Refused), milestone),
-            KvAppEvent::Reloads => row!("reloads", 93, step(Done), milestone),
-            KvAppEvent::Loses => row!("rejected", 93, step(Refused), milestone),
+            KvAppEvent::Leads => row!("leader", 93, step(Done)),
+            KvAppEvent::StepsDown => row!("steps down", 93, step(Refused)),
+            KvAppEvent::Reloads => row!("reloads", 93, step(Done)),
+            KvAppEvent::Loses => row!("rejected", 93, step(Refused)),
         },
         Note::BehaviourChanged { .. } => row!("acts", 70, None),
         Note::WorkStarted { .. } => row!("working", 89, part(Done)),

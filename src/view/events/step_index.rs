@@ -1,15 +1,13 @@
 //! The index of the steps of a branch, and the visible events between them. It is complete for the stretch
-//! that history remembers; of the rest, it keeps only the milestones, inputs and faults.
+//! that history remembers; of the rest, it keeps only the inputs and faults.
 //!
 //! A position of history is one thing the engine did; most are of no interest (heartbeats). A *hop* is a
-//! position at which something visible happened: the arrival of a frame, a fault, an input. Some hops are
-//! *milestones*: the steps that matter.
+//! position at which something visible happened: the arrival of a frame, a fault, an input.
 
 use crate::kernel::{EventId, EventKind, ProcId, Time};
 use crate::world::{Event, History, World};
 
 use super::filter::{Appearance, Filter};
-use super::milestone::is_milestone;
 use crate::view::base::traffic_class::Class;
 
 /// A step of the player.
@@ -29,14 +27,18 @@ pub struct Hop {
     pub input: bool,
     /// True if it is a fault or the end of one.
     pub fault: bool,
-    /// True if it is a milestone: see [`super::milestone`].
-    pub milestone: bool,
 }
 
 impl Hop {
     /// Returns whether it is kept when the stretch around it is forgotten.
     const fn is_lasting(&self) -> bool {
-        self.milestone || self.input || self.fault
+        self.input || self.fault
+    }
+
+    /// Returns the latest step of a world, which began with this event and shows nothing.
+    pub fn hidden(world: &World, first: EventId) -> Self {
+        let (position, at, end) = (world.position(), world.now(), EventId(world.sim().trace().len()));
+        Self { position, at, first, end, class: None, input: false, fault: false }
     }
 }
 
@@ -69,15 +71,11 @@ pub struct LifecycleEvent {
 pub struct StepIndex {
     /// The position at which the remembered stretch begins.
     start: u64,
-    /// The furthest position that was ever recorded.
-    end: u64,
     /// The number of events at each position from `start` on.
     events: Vec<u64>,
     hops: Vec<Hop>,
     items: Vec<VisibleEvent>,
     lifecycle: Vec<LifecycleEvent>,
-    /// The positions of the milestones, in order. They are hops whatever the filter hides.
-    milestones: Vec<u64>,
 }
 
 impl StepIndex {
@@ -85,18 +83,16 @@ impl StepIndex {
     pub fn new(world: &World) -> Self {
         Self {
             start: world.position(),
-            end: world.position(),
             events: vec![world.sim().trace().len()],
             hops: Vec::new(),
             items: Vec::new(),
             lifecycle: Vec::new(),
-            milestones: Vec::new(),
         }
     }
 
     /// Records the current position of a world, if it is not recorded yet. Returns the hop at this position,
-    /// if it is one. `scripted`: it belongs to a talk.
-    pub fn record(&mut self, world: &World, filter: &Filter, scripted: bool) -> Option<Hop> {
+    /// if it is one.
+    pub fn record(&mut self, world: &World, filter: &Filter) -> Option<Hop> {
         let place = usize::try_from(world.position().checked_sub(self.start)?).ok()?;
         if place < self.events.len() {
             return None;
@@ -107,30 +103,9 @@ impl StepIndex {
         // that happened belongs to the last one.
         self.events.resize(place, before);
         self.events.push(now);
-        if world.position() > self.end {
-            self.end = world.position();
-            if is_milestone(world, EventId(before), EventId(now), scripted) {
-                self.milestones.push(world.position());
-            }
-        }
         self.index_events(world, filter, world.position(), before, now)
     }
 
-    /// Returns the events at the newest position, visible or not; none if there were none.
-    pub fn newest(&self, world: &World) -> Option<Hop> {
-        let &[.., before, now] = self.events.as_slice() else { return None };
-        let is_newest = self.remembered_end() == world.position();
-        (is_newest && before < now).then(|| Hop {
-            position: world.position(),
-            at: world.now(),
-            first: EventId(before),
-            end: EventId(now),
-            class: None,
-            input: false,
-            fault: false,
-            milestone: false,
-        })
-    }
 
     /// Rebuilds the remembered stretch with another filter. The index is that of the current branch.
     pub fn refilter(&mut self, history: &History, filter: &Filter) {
@@ -156,10 +131,8 @@ impl StepIndex {
     pub fn fork(&self, position: u64) -> Self {
         let mut fork = self.clone();
         let known = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
-        fork.end = self.end.min(position);
         fork.events.truncate(known.saturating_add(1));
         let end = EventId(fork.events.last().copied().unwrap_or(0));
-        fork.milestones.truncate(self.milestones.partition_point(|at| *at <= position));
         fork.hops.truncate(self.hops.partition_point(|hop| hop.position <= position));
         fork.lifecycle.truncate(self.lifecycle.partition_point(|life| life.event < end));
         fork.items.truncate(self.items.partition_point(|item| item.event < end));
@@ -178,12 +151,8 @@ impl StepIndex {
         }
     }
 
-    /// Returns an index for recording a stretch of this branch again, from this world on.
-    pub fn restart(&self, world: &World) -> Self {
-        Self { end: self.end, milestones: self.milestones.clone(), ..Self::new(world) }
-    }
 
-    /// Makes a stretch that was recorded again (see [`Self::restart`]) the remembered one.
+    /// Makes a stretch that was recorded again the remembered one.
     pub fn restore(&mut self, stretch: Self) {
         let (start, end) = (stretch.start, stretch.remembered_end());
         self.hops.retain(Hop::is_lasting);
@@ -236,7 +205,6 @@ impl StepIndex {
         now: u64,
     ) -> Option<Hop> {
         let trace = world.sim().trace();
-        let milestone = self.milestones.binary_search(&position).is_ok();
         let at = |event: &Event| Hop {
             position,
             at: event.at,
@@ -245,9 +213,8 @@ impl StepIndex {
             class: None,
             input: false,
             fault: false,
-            milestone,
         };
-        let mut hop = trace.get(EventId(before)).filter(|_| milestone).map(at);
+        let mut hop = None;
         let (mut class, mut input, mut fault) = (None::<Class>, false, false);
         for event in trace.since(EventId(before)).take_while(|event| event.id.0 < now) {
             if let EventKind::Crashed { .. } | EventKind::Removed | EventKind::Started = event.kind

@@ -1,5 +1,4 @@
-//! A lesson as plain data: the reader's place, the texts, predictions and tasks, and the highlights of what
-//! just happened.
+//! A lesson as plain data: the reader's place, the texts, predictions and tasks.
 
 use crate::samples::Code;
 
@@ -61,36 +60,6 @@ pub struct Panels {
     pub diagram: bool,
     /// The protocol lines.
     pub wire: bool,
-}
-
-/// The highlights: the few important moments of what just happened in a lesson.
-#[derive(Debug, Clone, PartialEq, Default)]
-pub struct HighlightsView {
-    /// The moments, in order.
-    pub moments: Vec<MomentView>,
-    /// True while it is being shown. After that, the reader can step from moment to moment.
-    pub playing: bool,
-    /// True if everything was shown and nothing more happens by itself: then it can be replayed.
-    pub over: bool,
-    /// The time that is passing quickly right now: "30 s".
-    pub passing: Option<String>,
-    /// The part that was shown, 0 to 1.
-    pub done: f64,
-}
-
-/// A moment of the highlights.
-#[derive(Debug, Clone, PartialEq)]
-pub struct MomentView {
-    /// A description in one to three words.
-    pub label: String,
-    /// Its position, to seek to.
-    pub position: u64,
-    /// The time that was skipped before it: "10 s".
-    pub after: Option<String>,
-    /// True if it lies before the moment on the stage.
-    pub past: bool,
-    /// True if the caption describes it.
-    pub now: bool,
 }
 
 /// A step as a dot in the lesson's progress bar.

@@ -29,7 +29,7 @@ use crate::kernel::{EventId, Time};
 
 use super::base::entity::Entity;
 use super::base::traffic_class::Class;
-use lesson::{HighlightsView, LessonView};
+use lesson::LessonView;
 
 pub use app::{AppButton, AppIcon, AppPill, WorkRing};
 pub use card::{Card, CardRow, Countdown, Expiry, ViewSwitch};
@@ -49,7 +49,7 @@ pub use legend::{Legend, Sign};
 pub use link::{LinkKind, LinkLine, LinkState};
 pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS};
 pub use motion::{Motion, Packet, Pulse};
-pub use playback::{BranchInfo, Busy, Milestone, Pace, PlaybackView, ScrubberBar};
+pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent};
 pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
 pub use tape::{Cell, CellKind, Fullness, Tape};
 
@@ -62,18 +62,20 @@ pub struct ViewModel {
     pub motion: Motion,
     /// The space-time diagram; without lanes if it is not shown.
     pub diagram: Arc<Diagram>,
-    /// One sentence about what just happened, or is about to. In a lesson it tells the story of the step.
+    /// The story of the latest moment that matters; empty at the beginning of a lesson's step.
     pub caption: Caption,
     /// The exact sentence behind the caption, if details are shown.
     pub details: Option<Caption>,
+    /// True if the user has asked for details.
+    pub shows_details: bool,
     /// The frames sent around this moment as exact protocol lines, oldest first; none if they are not shown.
     pub wire: Arc<Vec<WireLine>>,
-    /// The playback bar: playing, time, scrubber, branches.
+    /// The playback bar: playing, time, timeline, branches.
     pub playback: PlaybackView,
     /// The classes of traffic in this world, for legend and filter, and whether each is shown.
     pub classes: Vec<(Class, bool)>,
-    /// True if all of [`Class::INNER`] is shown, false if nothing of it; none if a part of it is.
-    pub inner: Option<bool>,
+    /// True if all of [`Class::INNER`] is shown.
+    pub inner: bool,
     /// The selected thing.
     pub selection: Option<Entity>,
     /// The inspector's contents, if something is selected.
@@ -86,8 +88,6 @@ pub struct ViewModel {
     pub hover: Option<Entity>,
     /// The lesson panel, if a lesson is played.
     pub lesson: Option<Arc<LessonView>>,
-    /// The latest events of the lesson, as a few highlights.
-    pub highlights: Option<HighlightsView>,
     /// The status line.
     pub status: Status,
     /// The text of the live region; a new `serial` means it is to be announced, at most every 500 ms.

@@ -1,13 +1,18 @@
 //! The playback bar: the current position in time, and the controls that change it.
 
+use std::sync::Arc;
+
 use crate::kernel::{BranchId, Time};
-use crate::view::base::traffic_class::Class;
 
 /// The playback bar at a moment.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PlaybackView {
     /// True if it plays.
     pub playing: bool,
+    /// True while highlights are shown that will end.
+    pub can_skip: bool,
+    /// The time that is passing quickly right now: "30 s".
+    pub passing: Option<String>,
     /// The current background work, if any.
     pub busy: Option<Busy>,
     /// The time in minutes, seconds and milliseconds: `00:04.312`.
@@ -26,27 +31,28 @@ pub struct PlaybackView {
     pub hop: usize,
     /// The number of hops on the branch so far.
     pub hops: usize,
-    /// The cursor's place on the scrubber, 0 to 1. The scrubber counts visible hops, so that idle
-    /// stretches take no room on it.
+    /// The cursor's place on the timeline, 0 to 1.
     pub fraction: f64,
     /// True at the end of the branch.
     pub at_head: bool,
+    /// True if no moment of the latest action follows the cursor.
+    pub ends_part: bool,
     /// True if one can step back.
     pub can_back: bool,
     /// True if there is something to undo.
     pub can_undo: bool,
     /// The pace.
     pub pace: Pace,
-    /// The bars of the scrubber: one for each hop, or as many as can be told apart.
-    pub bars: Vec<ScrubberBar>,
-    /// The steps that matter, as marks on the scrubber.
-    pub milestones: Vec<Milestone>,
+    /// The marks on the timeline, in order.
+    pub events: Arc<Vec<TimelineEvent>>,
     /// All branches, oldest first.
     pub branches: Vec<BranchInfo>,
-    /// The length of the idle stretch just skipped, for the mark "⏩ 4.2 s".
-    pub skipped: Option<String>,
     /// True if nothing visible will happen without an input.
     pub at_rest: bool,
+    /// While time stands still: what is still under way, or that a talk is over.
+    pub outlook: Option<String>,
+    /// True if the moment belongs to a command in a talk, whose output the audience should see.
+    pub shows_output: bool,
 }
 
 /// Work that takes more than one tick.
@@ -58,47 +64,34 @@ pub struct Busy {
     pub done: Option<f64>,
 }
 
-/// A bar of the scrubber.
-#[derive(Debug, Clone, PartialEq, Default)]
-pub struct ScrubberBar {
-    /// The place of its end on the scrubber, 0 to 1.
-    pub place: f64,
-    /// The number of events of each class, most interesting first; classes without any are left out.
-    pub counts: Vec<(Class, u32)>,
-    /// Its height: how much happened in it, compared with the others, 0 to 1.
-    pub height: f64,
-    /// True if it lies before the cursor.
-    pub past: bool,
-    /// True if a fault was injected or healed in it.
-    pub fault: bool,
-}
-
-/// A step that matters, on the scrubber.
+/// A moment with a caption, as a mark on the timeline.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Milestone {
+pub struct TimelineEvent {
     /// Its place, 0 to 1.
     pub place: f64,
     /// Its position in the sequence of events.
     pub position: u64,
-    /// True if a fault was injected or healed in it.
+    /// One to three words, and the place of their middle; none if there is no room for them.
+    pub label: Option<(String, f64)>,
+    /// Its caption; none if it is still to come.
+    pub caption: Option<String>,
+    /// True if something went wrong in it.
     pub fault: bool,
     /// True if it does not lie after the cursor.
     pub past: bool,
+    /// True if it is the last such one.
+    pub now: bool,
 }
 
 /// A branch.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BranchInfo {
     /// Its ID.
     pub id: BranchId,
-    /// Its name: "A", "B" …
+    /// The action that began it: "checkout publishes orders.new".
     pub name: String,
-    /// The input that created it: "checkout publishes orders.new".
-    pub what: String,
-    /// Its parent branch and the time it left it.
-    pub from: Option<(BranchId, Time)>,
-    /// The last time reached on it.
-    pub end: Time,
+    /// The time of that action.
+    pub from: Option<Time>,
     /// True for the current branch.
     pub current: bool,
 }
@@ -106,8 +99,8 @@ pub struct BranchInfo {
 /// The ratio of virtual time to screen time.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Pace {
-    /// Slow enough to follow every hop by eye; idle stretches are skipped.
-    Flow {
+    /// The moments that matter are slow enough to read; the time between them passes quickly.
+    Highlights {
         /// The speed; 1 is normal, useful from 0.25 to 4.
         speed: f64,
     },
@@ -120,6 +113,6 @@ pub enum Pace {
 
 impl Default for Pace {
     fn default() -> Self {
-        Self::Flow { speed: 1.0 }
+        Self::Highlights { speed: 1.0 }
     }
 }

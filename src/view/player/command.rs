@@ -22,17 +22,19 @@ pub enum PlayerCommand {
     Pause,
     /// Plays if paused, pauses if playing.
     Toggle,
-    /// Goes to the next step that matters.
+    /// Skips to the end of what is being shown.
+    Skip,
+    /// Goes to the next moment that has a caption.
     StepForward,
-    /// Goes to the step that matters before this moment.
+    /// Goes to the moment with a caption before the current one.
     StepBack,
-    /// Goes to the next visible event.
+    /// Goes to the next visible event. Until another kind of step, the user's clicks are not played.
     HopForward,
     /// Goes to the previous visible event.
     HopBack,
-    /// Goes on in a talk: to the next moment, or the next part of a lesson.
+    /// Shows the next part of a talk or a lesson.
     NextPart,
-    /// Goes back by one part of a lesson, to its last moment; outside of lessons, to the previous milestone.
+    /// Goes back to the end of the part before.
     PreviousPart,
     /// Runs to the end of the client operation under way.
     StepOver,
@@ -44,7 +46,7 @@ pub enum PlayerCommand {
     SeekPosition(u64),
     /// Goes to a virtual time of this branch.
     SeekTime(Time),
-    /// Goes to a place on the scrubber, 0 to 1.
+    /// Goes to a place on the timeline, 0 to 1.
     SeekFraction(f64),
     /// Goes to the moment just after an event of this branch.
     SeekEvent(EventId),
@@ -69,7 +71,7 @@ pub enum PlayerCommand {
     Lesson(LessonCommand),
     /// Shows or hides a class of traffic, on the stage, in the diagram and as steps.
     ShowClass(Class, bool),
-    /// Shows all of [`Class::INNER`], or hides it if it is all shown.
+    /// Shows all of [`Class::INNER`], or only the usual part of it if all is shown.
     ToggleInner,
     /// Folds the lanes of a cluster in the diagram into one, or unfolds them.
     FoldLanes(usize, bool),
@@ -97,8 +99,7 @@ pub enum PlayerCommand {
     ShowNotice(String),
     /// Closes the panel of an error or a notice.
     DismissNotice,
-    /// Sets whether the exact sentence behind a lesson's caption is shown. If so, steps go from hop to hop,
-    /// else from moment to moment of the story.
+    /// Sets whether the exact sentence for the latest hop is shown below the caption.
     ShowDetails(bool),
 }
 
@@ -121,6 +122,11 @@ impl PlayerCommand {
                 | Self::DismissNotice
                 | Self::ShowDetails(_)
         )
+    }
+
+    /// Returns whether it ends going from hop to hop.
+    pub(crate) const fn ends_stepping(&self) -> bool {
+        self.is_step() || matches!(self, Self::Play | Self::Toggle | Self::Lesson(_))
     }
 
     /// Returns whether it goes to the next step or part, or to the previous one.

@@ -1,15 +1,18 @@
-//! Inputs of the user: clicks, and lines of the console. A typed line is answered at any pace: time runs
-//! until the answer is there, and is shown as highlights of two seconds at most.
+//! Inputs of the user: clicks, and lines of the console. Playback follows the last one: its effects are run
+//! until they are complete, and shown as highlights.
 
 use crate::console::Session;
+use crate::view::Pace;
 use crate::view::actions::add_app::new_app;
 use crate::view::actions::run_until::suggestions;
 use crate::view::base::entity::Entity;
+use crate::view::events::routine::busy_apps;
 use crate::world::{Input, Topology};
 
 use super::Player;
 use super::lookahead::Until;
 use super::playback::CONDITION_LIMIT;
+use super::timeline::Timeline;
 
 impl Player {
     /// Applies an input to the world, now. In the past that starts a new branch.
@@ -18,20 +21,49 @@ impl Player {
         if self.notice.is_some() {
             return;
         }
+        self.act(false, |player| {
+            if let Some(line) = player.playback.echo(&input) {
+                player.lines.push(&line);
+            }
+            player.playback.apply_input(input);
+        });
+    }
+
+    /// Performs an action at the moment that the user sees, and plays its effects. A `typed` line is
+    /// answered at any pace.
+    fn act(&mut self, typed: bool, action: impl FnOnce(&mut Self)) {
+        let was_playing = self.playback.keeps_playing();
+        let (apps, is_still) = (busy_apps(self.world()).count(), self.view.reduced_motion());
         self.playback.prepare_for_input();
-        if let Some(line) = self.playback.echo(&input) {
-            self.lines.push(&line);
+        let is_free = !self.playback.is_in_lesson();
+        let by_clock = is_free && matches!(self.playback.pace(), Pace::Clock { .. });
+        let action = |player: &mut Self| {
+            action(player);
+            // The routine of an application is the effect of starting it.
+            let starts_app = busy_apps(player.world()).count() > apps;
+            player.playback.tell_routine(starts_app);
+            player.playback.keep_playing(is_free && (was_playing || starts_app && !is_still));
+        };
+        if !by_clock || self.playback.is_stepping() {
+            return self.look_ahead(Until::Effects, action);
         }
-        if self.playback.lesson().is_active() {
-            return self.look_ahead(Until::Effects, |player| player.playback.apply_input(input));
-        }
-        self.playback.apply_input(input);
-        // Play, so that the effect is visible, unless the user steps.
-        if self.view.reduced_motion() || self.playback.is_stepping() {
-            self.playback.pause();
+        if typed {
+            self.look_ahead(Until::Effects, action);
+            self.finish_pending_work();
+            self.await_answer();
         } else {
-            self.playback.play_effects();
+            action(self);
+            self.playback.file_moments();
         }
+        self.playback.play_by_clock();
+    }
+
+    /// Goes on to the answer of the console's running commands, as far as that is known.
+    fn await_answer(&mut self) {
+        let is_running = |timeline: &Timeline| {
+            !timeline.at_head() && timeline.console().is_running(timeline.world())
+        };
+        while is_running(self.playback.timeline()) && self.playback.advance().is_some() {}
     }
 
     /// Adds an application and selects it.
@@ -48,6 +80,10 @@ impl Player {
     pub fn enter(&mut self, line: &str) -> Option<Topology> {
         self.finish_pending_work();
         self.lines.push(line);
+        // As in a shell, a command waits for the one before. A fault does not.
+        if self.playback.shows_highlights() && !line.trim_start().starts_with("fault") {
+            self.await_answer();
+        }
         // Only a line that does something may start a new branch.
         let mut console = self.playback.timeline().console().clone();
         let inputs = console.enter(line, self.world());
@@ -55,8 +91,8 @@ impl Player {
         if inputs.is_empty() {
             self.playback.set_console(console);
         } else {
-            self.playback.prepare_for_input();
-            self.look_ahead(Until::Answer, |player| {
+            self.playback.set_stepping(false);
+            self.act(true, |player| {
                 player.apply_console_inputs(console, inputs);
                 player.playback.poll_console();
             });
@@ -78,10 +114,10 @@ impl Player {
     pub(super) fn interrupt(&mut self) {
         let mut console = self.playback.timeline().console().clone();
         let inputs = console.interrupt(self.world());
-        if !inputs.is_empty() {
-            self.playback.prepare_for_input();
+        if inputs.is_empty() {
+            return self.playback.set_console(console);
         }
-        self.look_ahead(Until::Answer, |player| player.apply_console_inputs(console, inputs));
+        self.act(true, |player| player.apply_console_inputs(console, inputs));
     }
 
     /// Takes the console's new state and applies its inputs; shows a notice for one that is no longer

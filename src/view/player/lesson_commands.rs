@@ -72,13 +72,13 @@ impl Player {
                 return self.playback.leave_lesson();
             }
             LessonCommand::Leave => return,
-            LessonCommand::Skip => return self.end_highlights(),
+            LessonCommand::Skip => return self.skip(),
             LessonCommand::Watch => return self.replay_highlights(),
             _ => {}
         }
         // All other commands are about the lesson, so they need its branch.
         self.playback.return_to_lesson();
-        self.end_highlights();
+        self.skip();
         self.playback.lesson_mut().clear_remarks();
         let Some(play) = self.playback.lesson().playthrough() else { return };
         let (step, furthest) = (play.step(), play.furthest_step());

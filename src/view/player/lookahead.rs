@@ -1,70 +1,57 @@
-//! Looking ahead: the effects of an action are run at once, up to the next decision of the user, then
-//! shown as [`Highlights`]. So the user does not wait for heartbeats, and the highlights can be chosen by the
-//! outcome.
+//! Looking ahead: the effects of an action are run at once, until they are complete or the user has to
+//! decide something, and then shown as highlights. So the user does not wait for heartbeats, and the
+//! moments can be picked by the outcome.
 //!
 //! Events that were run ahead and not shown yet are provisional: an action in the middle of the highlights
 //! replaces them.
 
 use std::collections::BTreeSet;
 
-use crate::client;
-use crate::kernel::{EventId, EventKind, Span};
-use crate::view::base::names::Names;
-use crate::view::caption::Story;
-use crate::view::query::causes::causes;
+use crate::kernel::{Span, Time};
+use crate::view::events::routine::is_busy;
+use crate::view::model::Busy;
 use crate::world::{Input, World};
 
-use super::highlights::{Cursor, Highlights, Moment, Timing};
-use super::idle::{is_idle, is_spreading};
+use super::highlights::Cursor;
+use super::lesson_runner::Divergence;
+use super::moments::{Moment, Reason};
+use super::pick::{self, SLIGHT};
 use super::playback::Playback;
-use super::timeline::Timeline;
+use super::under_way::{Due, SOON, is_obstructed, is_spreading, under_way};
 
 /// The most engine steps per tick.
 const SLICE: u32 = 1_500;
+/// The number of steps after which the user sees that it takes a while.
+const FELT: u32 = 20 * SLICE;
 /// The longest time a lesson is run until it waits for the user.
 const LESSON_LIMIT: Span = Span::secs(600);
 /// The longest time an awaited command is run at once.
 const COMMAND_LIMIT: Span = Span::secs(300);
-/// The longest time for things to come to rest after an action, if nothing else is awaited.
-const IDLE_LIMIT: Span = Span::secs(60);
-/// The time after which the user can act at the first lull, if things never come to rest.
-const LULL_AFTER: Span = Span::secs(5);
-/// The least weight of a story that matters after a call although it does not follow from an input.
-const MATTERS: u8 = 60;
-/// The number of steps between two checks whether things have come to rest.
-const CHECK_EVERY: u32 = 16;
+/// The time within which servers and clients notice a fault: a leader gives up 10 to 20 s after it last
+/// heard from a majority.
+const NOTICED: Span = Span::secs(20);
+/// The time for a message to get through, however far its way is.
+const ONE_MESSAGE: Span = Span::millis(1_500);
+/// The number of steps between two checks whether the effects are complete.
+const CHECK_EVERY: u32 = 8;
 
 /// The reason for looking ahead, which decides where it stops.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Until {
     /// The lesson waits for the user.
     LessonWaits,
-    /// The same, or everything is at rest.
-    Idle,
-    /// The typed line has its answer.
-    Answer,
-    /// As [`Self::Idle`], to show the effects of an action, and not only that time passes.
+    /// The same, or the effects of an action are complete.
     Effects,
-    /// The next milestone.
-    Milestone,
-}
-
-impl Until {
-    /// Returns the number of moments shown.
-    const fn moments(self) -> usize {
-        match self {
-            Self::LessonWaits | Self::Idle | Self::Effects => 5,
-            Self::Answer | Self::Milestone => 2,
-        }
-    }
+    /// The same, for the next thing that happens by itself.
+    Next,
 }
 
 /// The result of looking ahead.
 #[derive(Debug)]
 pub(super) enum Outcome {
-    /// These highlights lead from its start to the cursor.
-    Highlights(Highlights),
-    /// No milestone came; the cursor is at the start again.
+    /// These moments lead from its start to `to`. If the lesson fails after that, `then` says where.
+    Moments { moments: Vec<Moment>, to: Cursor, then: Option<Divergence> },
+    /// Nothing happens; the cursor is at the start again.
     Nothing,
     /// The lesson failed in the learner's world, and goes on in that of the reference run. `in_task`: the
     /// open task must be done there.
@@ -79,19 +66,79 @@ pub(super) struct Lookahead {
     /// The length of the lesson's log before the action.
     log_len: usize,
     steps: u32,
-    /// A moment after [`LULL_AFTER`] with no open operation and nothing in flight: the first one at which the
-    /// most streams have a leader, with their number.
-    lull: Option<(Cursor, usize)>,
+    /// True if applications run by themselves.
+    busy: bool,
+    /// True if the action is a call: then all of its effects follow each other without a break.
+    is_call: bool,
+    /// The time up to which it looks even if nothing is under way …
+    horizon: Time,
+    /// … and at which it gives up.
+    limit: Time,
+    /// The numbers of the recorded moments and of the inputs that were examined.
+    examined: (usize, usize),
+    /// The labels of the moments that matter.
+    labels: BTreeSet<String>,
+    /// True if there is something to show, if only routine.
+    has_routine: bool,
+    /// The first place after the last of these at which the messages of the action have arrived …
+    calm: Option<Cursor>,
+    /// … and the first at which, besides, nothing more is due soon.
+    settled: Option<Cursor>,
+    /// True if it has stopped by these, and not for a lesson or a command.
+    has_looked_enough: bool,
 }
 
 impl Lookahead {
-    /// Creates a lookahead for a playback that records moments (see [`Playback::start_recording`]).
-    pub(super) const fn new(until: Until, from: Cursor, log_len: usize) -> Self {
-        Self { until, from, log_len, steps: 0, lull: None }
+    /// Creates a lookahead from the cursor of a playback that records moments.
+    pub(super) fn new(until: Until, playback: &Playback, log_len: usize) -> Self {
+        let timeline = playback.timeline();
+        let (world, from) = (timeline.world(), timeline.cursor());
+        let last = timeline.inputs().last().map(|logged| &logged.input);
+        let is_call = until == Until::Effects && matches!(last, Some(Input::Call { .. }));
+        let shows_raft = timeline.filter().shows_inner();
+        let busy = is_busy(world) || until == Until::Next && shows_raft;
+        let (horizon, limit) = match until {
+            Until::Next if busy => (ONE_MESSAGE, SOON),
+            Until::Next => (next_due(world), next_due(world)),
+            // The goal of a task may be reached long after the action.
+            _ if playback.lesson().is_on_branch(timeline) => (SOON, SOON),
+            _ => (
+                if last.is_some_and(is_fault) { NOTICED } else { Span::ZERO },
+                if is_obstructed(world) { NOTICED } else { SOON },
+            ),
+        };
+        Self {
+            until,
+            from,
+            log_len,
+            steps: 0,
+            busy,
+            is_call,
+            horizon: from.at + horizon,
+            limit: from.at + limit,
+            examined: (0, 0),
+            labels: BTreeSet::new(),
+            has_routine: shows_raft,
+            calm: None,
+            settled: None,
+            has_looked_enough: false,
+        }
     }
 
     pub(super) const fn until(&self) -> Until {
         self.until
+    }
+
+    /// Returns the place at which it began.
+    pub(super) const fn start(&self) -> Cursor {
+        self.from
+    }
+
+    /// Returns how far it has come with this world, if it takes a while.
+    pub(super) fn progress(&self, world: &World) -> Option<Busy> {
+        let whole = self.limit.since(self.from.at).0.max(1) as f64;
+        let done = Some((world.now().since(self.from.at).0 as f64 / whole).min(1.0));
+        (self.steps > FELT).then(|| Busy { what: "Letting the time pass".to_owned(), done })
     }
 
     /// Runs one slice. Returns true if it has come to where it stops.
@@ -100,30 +147,43 @@ impl Lookahead {
             if self.is_far_enough(playback) || !playback.advance_or_wake() {
                 return true;
             }
-            self.steps += 1;
+            self.steps = self.steps.saturating_add(1);
         }
         false
     }
 
     /// Ends the recording, and discards the events that are not worth showing.
     pub(super) fn finish(self, playback: &mut Playback) -> Outcome {
-        let moments = playback.stop_recording();
-        if let Some((lull, _)) = self.lull
-            && playback.timeline().world().now() > self.from.at + IDLE_LIMIT
-            && !playback.lesson().waits_for_reader(playback.timeline())
-        {
-            // It never comes to rest: let the user act at the first lull.
-            playback.discard_after(lull);
-        }
-        if self.until == Until::Milestone && !self.is_at_milestone(playback.timeline()) {
-            // Nothing that matters happens any more: no time is lost with it.
+        let mut moments = playback.stop_recording();
+        let is_routine = self.until == Until::Next && self.labels.is_empty();
+        if self.has_looked_enough && is_routine && !self.busy {
             playback.discard_after(self.from);
             return Outcome::Nothing;
         }
-        match playback.switch_world_if_diverged(self.log_len, self.from) {
-            Some(in_task) => Outcome::SwitchedWorld { in_task },
-            None => Outcome::Highlights(self.highlights(playback, moments)),
+        if let Some(end) = self.settled.or(self.calm).filter(|_| self.has_looked_enough && !is_routine)
+        {
+            playback.rest_at(end);
         }
+        let mut to = playback.timeline().cursor();
+        moments.retain(|moment| moment.cursor.position <= to.position);
+        let then = playback.check_lesson(self.log_len);
+        if let Some(divergence) = then {
+            if self.until == Until::Effects && divergence.log_len > self.log_len {
+                // The learner has done the task, and sees its effects before the lesson leaves their world.
+                moments.retain(|moment| moment.reason == Reason::Action);
+                to = moments.last().map_or(self.from, |last| last.cursor);
+            } else if playback.switch_world(divergence.log_len, self.from) {
+                return Outcome::SwitchedWorld { in_task: divergence.in_task };
+            }
+        }
+        let moments = if playback.lesson().is_on_branch(playback.timeline()) {
+            // After a call, what happens by itself would only replace its caption.
+            moments.retain(|moment| !self.is_call || moment.matters(false));
+            pick::for_lesson(moments)
+        } else {
+            playback.pick(&moments, self.busy)
+        };
+        Outcome::Moments { moments, to, then }
     }
 
     fn is_far_enough(&mut self, playback: &mut Playback) -> bool {
@@ -132,14 +192,10 @@ impl Lookahead {
         if !timeline.at_head() {
             return false;
         }
-        if self.until == Until::Milestone && self.is_at_milestone(timeline) {
-            return true;
-        }
         if timeline.console().is_running(timeline.world()) {
             return now > from + COMMAND_LIMIT;
         }
-        let answered = self.until == Until::Answer && !is_sending(timeline);
-        if answered || lesson.waits_for_reader(timeline) || lesson.has_failed_since(self.log_len) {
+        if lesson.waits_for_reader(timeline) || lesson.has_failed_since(self.log_len) {
             return true;
         }
         if lesson.waits_for_engine(timeline) {
@@ -149,147 +205,67 @@ impl Lookahead {
         if (self.until == Until::LessonWaits || goes_on) && lesson.is_on_branch(timeline) {
             return true;
         }
-        if !self.steps.is_multiple_of(CHECK_EVERY) {
-            return false;
+        self.examine(playback);
+        let awaits_effects = self.until != Until::Next || !self.labels.is_empty();
+        if awaits_effects && self.settled.is_none() && self.steps.is_multiple_of(CHECK_EVERY) {
+            self.check(playback);
         }
-        let lull = !is_busy(timeline.world()) && !playback.has_flights();
-        let timeline = playback.timeline();
-        if lull && is_idle(timeline.world(), timeline.filter()) {
-            return true;
-        }
-        if self.until == Until::Milestone {
-            return now > from + LESSON_LIMIT;
-        }
-        if lull && now > from + LULL_AFTER {
-            let streams = timeline.world().streams();
-            let led = streams.iter().filter(|stream| stream.leader().is_some()).count();
-            if self.lull.is_none_or(|(_, before)| led > before) {
-                self.lull = Some((timeline.cursor(), led));
-            }
-        }
-        now > from + IDLE_LIMIT
+        self.has_looked_enough = now > self.limit
+            || match awaits_effects {
+                true => self.settled.is_some() && (self.until == Until::Next || now >= self.horizon),
+                false => self.busy && self.has_routine && now >= self.horizon,
+            };
+        self.has_looked_enough
     }
 
-    /// Returns whether the cursor is at a milestone after the start.
-    fn is_at_milestone(&self, timeline: &Timeline) -> bool {
-        let here = timeline.world().position();
-        here > self.from.position
-            && timeline.hop().is_some_and(|hop| hop.milestone && hop.position == here)
+    /// Examines the new moments and inputs: after one that matters, the effects are not complete yet.
+    fn examine(&mut self, playback: &Playback) {
+        let (moments, inputs) = (playback.recorded(), playback.timeline().inputs().len());
+        let mut goes_on = inputs > self.examined.1;
+        for moment in moments.iter().skip(self.examined.0) {
+            if self.until == Until::Next && !self.has_routine && moment.weight() >= SLIGHT {
+                self.has_routine = true;
+                self.horizon = moment.cursor.at + ONE_MESSAGE;
+            }
+            // A message expires only when the user lets the time pass.
+            let waits = moment.reason == Reason::Expiry && self.until != Until::Next;
+            if moment.matters(self.busy) && !waits && !(self.is_call && self.settled.is_some()) {
+                goes_on |= self.labels.insert(moment.label().to_owned());
+            }
+        }
+        self.examined = (moments.len(), inputs);
+        if goes_on {
+            (self.calm, self.settled) = (None, None);
+        }
     }
 
-    /// Returns the highlights of these moments, which end at the cursor.
-    fn highlights(&self, playback: &Playback, mut moments: Vec<Moment>) -> Highlights {
-        let timeline = playback.timeline();
-        let (from, to, most) = (self.from, timeline.cursor(), self.until.moments());
-        moments.retain(|moment| moment.hop.position <= to.position);
-        if playback.lesson().is_active() {
-            // After a call, what happens by itself would only replace its caption. After a fault, it is the
-            // effect.
-            let last = timeline.inputs().last();
-            if self.until == Until::Effects
-                && last.is_some_and(|last| matches!(last.input, Input::Call { .. }))
-            {
-                let matters = |story: &Story| matters(timeline.world(), story);
-                moments.retain(|one| one.wanted || one.story.as_ref().is_some_and(matters));
-            }
-            return Highlights::new(
-                from,
-                to,
-                Highlights::pick(moments, most),
-                Timing::reading(most),
-            );
+    /// Checks whether the effects are complete at the cursor.
+    fn check(&mut self, playback: &mut Playback) {
+        let flies = !self.busy && playback.has_flights();
+        let (world, cursor) = (playback.timeline().world(), playback.timeline().cursor());
+        if flies || is_spreading(world, self.from.at) {
+            return;
         }
-        if self.until == Until::Milestone {
-            keep_causes(timeline.world(), &mut moments);
+        self.calm = self.calm.or(Some(cursor));
+        if under_way(world).first().is_none_or(|first| first.due != Due::Soon) {
+            self.settled = Some(cursor);
         }
-        // Outside of lessons all steps are shown, as quickly as necessary.
-        let timing = Timing::glancing(moments.len(), most);
-        Highlights::new(from, to, moments, timing)
     }
 }
 
-/// Keeps only the moments that lead to the last one.
-fn keep_causes(world: &World, moments: &mut Vec<Moment>) {
-    let names = Names::new(world);
-    let Some(last) = moments.last().map(|moment| moment.hop) else { return };
-    let events = (last.first.0..last.end.0).map(EventId);
-    let all: BTreeSet<EventId> =
-        events.flat_map(|event| causes(names, event)).map(|event| event.id).collect();
-    moments.retain(|Moment { hop, .. }| {
-        let is_hop = hop.class.is_some() || hop.milestone;
-        is_hop && all.iter().any(|id| hop.first <= *id && *id < hop.end)
+/// Returns whether an input is a fault or the end of one, whose effects may come after a quiet time.
+const fn is_fault(input: &Input) -> bool {
+    !matches!(
+        input,
+        Input::Call { .. } | Input::AddClient(_) | Input::SetBehaviour { .. } | Input::SetKnob { .. }
+    )
+}
+
+/// Returns the time within which the next thing that is under way ends, with its effects.
+fn next_due(world: &World) -> Span {
+    let at = under_way(world).into_iter().find_map(|one| match one.due {
+        Due::At(at) => Some(at),
+        Due::Soon | Due::Blocked => None,
     });
-}
-
-/// Returns whether messages are on their way because of the latest command, which only sends or listens.
-fn is_sending(timeline: &Timeline) -> bool {
-    let world = timeline.world();
-    let Some(entry) = timeline.console().entries().last() else { return false };
-    let client = world.process(&entry.client).and_then(|client| world.client(client));
-    let last = client.and_then(|client| client.ops().next_back());
-    let answered = last.and_then(|(_, op)| op.outcome.as_deref());
-    matches!(answered, None | Some(client::Outcome::Sent { .. })) && is_spreading(world, entry.at)
-}
-
-/// Returns whether a call is in progress. One without a connection is not: it waits for as long as there
-/// is none.
-fn is_busy(world: &World) -> bool {
-    let mut connected =
-        world.clients().filter(|(.., client)| client.connection().connected_to().is_some());
-    connected.any(|(.., client)| client.open_ops() > 0)
-}
-
-/// Returns whether a story matters after a call: it has weight, or follows from an input.
-fn matters(world: &World, story: &Story) -> bool {
-    let names = Names::new(world);
-    let mut causes = story.caption.event.into_iter().flat_map(|event| causes(names, event));
-    story.weight >= MATTERS || causes.any(|cause| matches!(cause.kind, EventKind::Input(_)))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::view::actions::buttons;
-    use crate::world::scenes::one_order;
-
-    /// Looks ahead in the first scene, after a publish or after nothing.
-    fn look_ahead(until: Until, publishes: bool) -> (Playback, Cursor, Outcome) {
-        let world = World::new(one_order()).unwrap();
-        let publish = buttons::publish(&world, world.process("checkout").unwrap()).unwrap();
-        let mut playback = Playback::new(world);
-        playback.start_recording();
-        if publishes {
-            playback.apply_input(publish);
-        }
-        let from = playback.timeline().cursor();
-        let mut lookahead = Lookahead::new(until, from, 0);
-        while !lookahead.run_slice(&mut playback) {}
-        let outcome = lookahead.finish(&mut playback);
-        (playback, from, outcome)
-    }
-
-    #[test]
-    fn the_highlights_of_an_action_lead_from_it_to_rest() {
-        let (playback, from, outcome) = look_ahead(Until::Effects, true);
-        let Outcome::Highlights(highlights) = outcome else { panic!("{outcome:?}") };
-        let timeline = playback.timeline();
-        assert_eq!((highlights.start(), highlights.end()), (from, timeline.cursor()));
-        assert!(highlights.has_moments() && is_idle(timeline.world(), timeline.filter()));
-    }
-
-    #[test]
-    fn a_step_ends_at_the_first_milestone() {
-        let (playback, from, _) = look_ahead(Until::Milestone, true);
-        let hops = playback.timeline().hops().iter();
-        let milestones = hops.filter(|hop| hop.milestone && hop.position > from.position);
-        let positions: Vec<u64> = milestones.map(|hop| hop.position).collect();
-        assert_eq!(positions, [playback.timeline().world().position()]);
-    }
-
-    #[test]
-    fn no_time_passes_if_no_milestone_comes() {
-        let (playback, from, outcome) = look_ahead(Until::Milestone, false);
-        assert!(matches!(outcome, Outcome::Nothing), "{outcome:?}");
-        assert!(playback.timeline().cursor() == from && playback.timeline().at_head());
-    }
+    (at.unwrap_or(world.now()) + SOON).since(world.now())
 }

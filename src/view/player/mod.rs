@@ -9,35 +9,40 @@
 //! - `Timeline`: all branches of history, and the cursor.
 //! - `LessonRunner`: the lesson that is played on one of these branches.
 //! - `Playback`: owns these two, and moves the cursor: plays, runs, seeks, undoes.
-//! - `Lookahead`: runs the effects of an action at once, and picks their `Highlights`.
+//! - `Lookahead`: runs the effects of an action at once. A few of its `Moments` are then shown as
+//!   `Highlights`, in the sandbox as in a lesson.
 //! - `SessionReplay`: applies recorded inputs again.
 //! - `ViewState`: selection, folds and size; builds the view model.
 
 pub mod command;
 mod highlights;
-mod idle;
 mod input;
 mod lesson_commands;
 mod lesson_runner;
 mod lookahead;
+mod moments;
 mod navigate;
 mod pacing;
+mod pick;
 mod playback;
 mod queries;
 mod replay;
+mod scale;
 mod session;
 mod timeline;
+mod under_way;
 mod view_state;
 
+use crate::client::{Activity, Client};
 use crate::console::LineHistory;
 use crate::world::World;
 
 use super::actions::buttons;
 use super::base::entity::Entity;
-use super::base::traffic_class::Class;
 use super::model::ViewModel;
 use command::PlayerCommand;
-use lookahead::Lookahead;
+use lesson_runner::Divergence;
+use lookahead::{Lookahead, Until};
 use playback::{Mode, Playback};
 use view_state::ViewState;
 
@@ -60,8 +65,12 @@ pub struct Player {
     lookahead: Option<(Lookahead, Box<ViewModel>)>,
     /// The session that is being restored.
     restore: Option<session::Restore>,
-    /// True if the effects of a typed line go on after the highlights that lead to its answer.
-    effects_follow: bool,
+    /// True if only the first moment of the lookahead is shown.
+    stops_at_first: bool,
+    /// The screen time that the caption still needs before the first moment of the lookahead.
+    reading_ms: f64,
+    /// The place at which the lesson fails in the learner's world, while their task is still being shown.
+    divergence: Option<Divergence>,
     /// The lines typed before, on any branch.
     lines: LineHistory,
     notice: Option<String>,
@@ -79,7 +88,9 @@ impl Player {
             playback,
             lookahead: None,
             restore: None,
-            effects_follow: false,
+            stops_at_first: false,
+            reading_ms: 0.0,
+            divergence: None,
             lines: LineHistory::default(),
             notice: None,
         }
@@ -91,6 +102,14 @@ impl Player {
             self.restore = None;
             self.playback.set_talk(false);
         }
+        let was_showing = self.is_showing();
+        if matches!(command, PlayerCommand::RunOperation(..)) && !self.playback.is_in_lesson() {
+            // A large transfer is run only once, and shows its progress.
+            self.abandon_lookahead();
+        }
+        if command.ends_stepping() {
+            self.playback.set_stepping(false);
+        }
         if !command.is_view_only() {
             self.finish_pending_work();
         }
@@ -101,9 +120,10 @@ impl Player {
         }
         let Self { playback, view, .. } = self;
         match command {
-            PlayerCommand::Toggle if playback.mode() != Mode::Paused => playback.pause(),
+            PlayerCommand::Toggle if was_showing => playback.pause(),
             PlayerCommand::Play | PlayerCommand::Toggle => self.play(),
             PlayerCommand::Pause | PlayerCommand::Cancel => playback.pause(),
+            PlayerCommand::Skip => self.skip(),
             PlayerCommand::StepForward => self.step_forward(),
             PlayerCommand::StepBack => playback.step_back(),
             PlayerCommand::NextPart => self.next_part(),
@@ -130,11 +150,8 @@ impl Player {
             PlayerCommand::AddFile(file) => playback.add_file(&file),
             PlayerCommand::Interrupt => self.interrupt(),
             PlayerCommand::Lesson(command) => self.dispatch_lesson(command),
-            PlayerCommand::ShowClass(class, shown) => playback.show_classes(&[class], shown),
-            PlayerCommand::ToggleInner => {
-                let shown = playback.timeline().filter().inner() != Some(true);
-                playback.show_classes(&Class::INNER, shown);
-            }
+            PlayerCommand::ShowClass(class, shown) => playback.show_class(class, shown),
+            PlayerCommand::ToggleInner => playback.toggle_inner(),
             PlayerCommand::FoldLanes(cluster, folded) => view.fold_lanes(cluster, folded),
             PlayerCommand::SwitchBranch(branch) => playback.switch_branch(branch),
             PlayerCommand::Undo => playback.undo(),
@@ -147,7 +164,7 @@ impl Player {
             PlayerCommand::SetReducedMotion(reduced) => view.set_reduced_motion(reduced),
             PlayerCommand::ShowNotice(notice) => self.notice = Some(notice),
             PlayerCommand::DismissNotice => self.notice = None,
-            PlayerCommand::ShowDetails(shown) => playback.lesson_mut().show_details(shown),
+            PlayerCommand::ShowDetails(shown) => view.show_details(shown),
         }
         let is_off_talk = self.playback.timeline().is_off_talk();
         if is_off_talk != was_off_talk {
@@ -162,12 +179,13 @@ impl Player {
         let ms = if screen_ms.is_finite() { screen_ms.clamp(0.0, LONGEST_TICK_MS) } else { 0.0 };
         self.playback.pass_screen_time(ms);
         match self.playback.mode() {
+            Mode::Paused if self.playback.keeps_playing() => self.keep_playing(),
             Mode::Paused => self.continue_restore(),
-            Mode::Play | Mode::Hop => self.playback.continue_playing(ms, self.view.slots()),
+            Mode::Clock => self.playback.continue_playing(ms),
             Mode::Run(run) => self.playback.continue_run(run),
             Mode::Recompute => self.playback.continue_jump(),
             Mode::Lookahead => self.continue_lookahead(),
-            Mode::Highlights(_) => self.continue_highlights(ms),
+            Mode::Highlights => self.continue_highlights(ms),
         }
         self.playback.wake_console();
         self.after_change();
@@ -185,13 +203,15 @@ impl Player {
 
     /// Returns whether it shows or computes the next events, so that the user has to wait.
     pub fn is_showing(&self) -> bool {
-        self.playback.mode() != Mode::Paused
+        self.playback.mode() != Mode::Paused || self.playback.keeps_playing()
     }
 
     /// Returns the picture of this moment.
     pub fn view_model(&mut self) -> ViewModel {
-        if let Some((_, frozen)) = &self.lookahead {
-            return ViewModel::clone(frozen);
+        if let Some((lookahead, frozen)) = &self.lookahead {
+            let mut model = ViewModel::clone(frozen);
+            model.playback.busy = lookahead.progress(self.world());
+            return model;
         }
         let mut model = self.view.view_model(&mut self.playback);
         model.notice.clone_from(&self.notice);
@@ -215,30 +235,47 @@ impl Player {
         if let Some(entity) = &entity {
             self.playback.record_selection(entity);
         }
+        // The user may want to do something to a worker before it is done.
+        if let Some(Entity::App(app)) = entity
+            && let Some(Activity::Working { .. }) = self.world().client(app).and_then(Client::activity)
+            && self.playback.shows_highlights()
+            && !self.playback.is_in_lesson()
+        {
+            self.playback.pause();
+        }
         self.view.select(entity);
     }
 
-    /// Finishes restoring and looking ahead, so that the user can act. While the user steps, the highlights
-    /// of a step end as well: then it does not matter how early the next key is pressed.
+    /// Finishes restoring and looking ahead, so that the user can act. A search for the next thing that
+    /// happens by itself may take long, and is given up.
     fn finish_pending_work(&mut self) {
+        self.playback.file_moments();
         self.playback.forget_condition();
         while self.is_restoring() {
             self.continue_restore();
         }
-        while self.lookahead.is_some() {
-            self.continue_lookahead();
+        if self.lookahead.as_ref().is_some_and(|(lookahead, _)| lookahead.until() == Until::Next) {
+            self.abandon_lookahead();
         }
-        if self.playback.is_stepping() && !self.playback.lesson().is_active() {
-            self.end_highlights();
+        while self.lookahead.is_some() || self.divergence.is_some() {
+            self.continue_lookahead();
+            self.leave_failed_world();
         }
     }
 
     /// Lets the lesson react to a command or a tick, and reports a run that has ended in vain.
     fn after_change(&mut self) {
+        if !self.is_showing() {
+            self.leave_failed_world();
+        }
         if self.lookahead.is_none() {
             self.playback.poll_lesson();
             self.continue_lesson_if_waiting();
             self.playback.reveal_lesson();
+        }
+        if self.lookahead.is_none() && !self.is_restoring() {
+            self.playback.mark_seen();
+            self.playback.announce_caption();
         }
         self.report_unmet_condition();
     }

@@ -1,61 +1,64 @@
-//! Moving on: playing, steps from milestone to milestone, and the parts of a talk. Where the events are not
-//! known yet, the player looks ahead and shows their highlights.
+//! Moving on: playing, steps from moment to moment, and the parts of a talk. Where the events are not known
+//! yet, the player looks ahead and shows their highlights.
 
 use crate::lesson::WaitReason;
+use crate::view::Pace;
+use crate::view::events::routine::is_busy;
 
 use super::Player;
 use super::command::LessonCommand;
-use super::highlights::Highlights;
+use super::highlights::Timing;
 use super::lookahead::{Lookahead, Outcome, Until};
+use super::moments::Part;
 
 impl Player {
-    /// Plays on from here. In a lesson, it shows known events again, and skips idle time.
+    /// Plays on from here: what is known again, then what happens next. If nothing does, shows the last part
+    /// again.
     pub(super) fn play(&mut self) {
-        self.playback.stop_stepping();
-        if !self.playback.lesson().tells_story() {
+        self.playback.tell_routine(true);
+        if matches!(self.playback.pace(), Pace::Clock { .. }) {
             self.playback.leave_waiting_lesson();
-            return self.playback.play();
+            return self.playback.play_by_clock();
         }
-        if self.play_known_highlights() {
+        // With reduced motion, only applications that run by themselves are worth watching.
+        let is_watched = !self.view.reduced_motion() || is_busy(self.world());
+        self.playback.keep_playing(is_watched && !self.playback.is_in_lesson());
+        if self.play_known(self.playback.timing()) {
             return;
         }
-        if self.playback.lesson().is_idle(self.playback.timeline()) {
+        if self.playback.is_at_rest() {
             return self.replay_highlights();
         }
-        self.look_ahead(Until::Idle, |_| {});
+        self.look_ahead(Until::Next, |_| {});
     }
 
-    /// Goes to the next milestone, and shows the highlights of what leads to it. In a lesson, goes to the
-    /// next hop.
+    /// Goes to the next moment.
     pub(super) fn step_forward(&mut self) {
-        if self.playback.lesson().is_active() {
-            return self.playback.hop_forward(self.view.reduced_motion());
+        if !self.playback.step_forward() && !self.playback.is_at_rest() {
+            self.playback.tell_routine(true);
+            self.stops_at_first = true;
+            self.look_ahead(Until::Next, |_| {});
         }
-        self.playback.start_stepping();
-        self.end_highlights();
-        if self.playback.seek_next_milestone() {
-            return;
-        }
-        if self.playback.nothing_to_come() {
-            return self.playback.come_to_rest();
-        }
-        self.look_ahead(Until::Milestone, |_| {});
     }
 
-    /// Goes on by one part: ends what is being shown, goes to the next known moment, or lets the lesson go
-    /// on, after an experiment from where that began. The lesson answers its questions and does its tasks
-    /// itself. Outside of lessons, goes to the next milestone.
+    /// Goes on by one part: ends what is being shown, shows the next known part, or lets the lesson go on,
+    /// after an experiment from where that began. The lesson answers its questions and does its tasks
+    /// itself.
     pub(super) fn next_part(&mut self) {
         let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());
-        if self.playback.shows_highlights() && lesson.is_active() {
-            return self.end_highlights();
+        if self.playback.shows_highlights() {
+            return self.skip();
         }
-        if !lesson.tells_story() {
-            if timeline.is_off_talk() {
-                self.view.select(None);
-                return self.playback.return_to_talk();
+        if timeline.is_off_talk() {
+            self.view.select(None);
+            return self.playback.return_to_talk();
+        }
+        if !lesson.is_active() {
+            let is_talk = timeline.is_on_talk();
+            if !self.play_known(self.playback.timing()) && !is_talk {
+                self.step_forward();
             }
-            return self.step_forward();
+            return;
         }
         if !lesson.is_on_branch(timeline) {
             // The audience has seen what happens if …
@@ -72,13 +75,11 @@ impl Player {
         self.dispatch_lesson(command);
     }
 
-    /// Goes back by one part: to the end of the previous step, or from an experiment to the lesson. Outside
-    /// of lessons, goes to the milestone before.
+    /// Goes back by one part: to the end of the previous one, or from an experiment to the lesson.
     pub(super) fn previous_part(&mut self) {
-        let lesson = self.playback.lesson();
-        if !lesson.tells_story() {
-            self.playback.step_back();
-        } else if lesson.is_on_branch(self.playback.timeline()) {
+        if !self.playback.lesson().is_active() {
+            self.playback.previous_part();
+        } else if self.playback.is_in_lesson() {
             self.dispatch_lesson(LessonCommand::Back);
         } else {
             self.playback.return_to_lesson();
@@ -90,17 +91,15 @@ impl Player {
     fn repeat_part(&mut self) -> bool {
         let Some(play) = self.playback.lesson().playthrough() else { return false };
         if !play.has_read_step() {
-            return self.play_known_highlights();
+            return self.play_known(Timing::LESSON);
         }
         if play.step() >= play.furthest_step() {
             return false;
         }
         self.dispatch_lesson(LessonCommand::Next);
-        let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());
-        let here = timeline.world().position();
-        let first = timeline.highlights_since(lesson.step_start()).next();
-        if let Some((first, _)) = first.filter(|(_, first)| first.end().position <= here) {
-            self.show_highlights(first);
+        let first = self.playback.timeline().moments().part_after(self.playback.lesson().step_start());
+        if let Some(first) = first.filter(|first| first.to.position <= self.world().position()) {
+            self.show_part(first);
         }
         true
     }
@@ -110,13 +109,12 @@ impl Player {
         if self.lookahead.is_some() {
             return action(self);
         }
+        self.playback.start_recording();
         let frozen = Box::new(self.view_model());
         let log_len = self.playback.lesson().log_len();
-        self.playback.start_recording();
         action(self);
         // It begins after the action: that stays, even if another one interrupts the highlights.
-        let from = self.playback.timeline().cursor();
-        self.lookahead = Some((Lookahead::new(until, from, log_len), frozen));
+        self.lookahead = Some((Lookahead::new(until, &self.playback, log_len), frozen));
         self.continue_lookahead();
     }
 
@@ -125,60 +123,78 @@ impl Player {
         let playback = &mut self.playback;
         let ended = self.lookahead.take_if(|(lookahead, _)| lookahead.run_slice(playback));
         let Some((lookahead, _)) = ended else { return };
-        let is_answer = lookahead.until() == Until::Answer;
+        let (from, first_ms) = (lookahead.start(), std::mem::take(&mut self.reading_ms));
+        let stops_at_first = std::mem::take(&mut self.stops_at_first);
         match lookahead.finish(playback) {
-            Outcome::Nothing => playback.come_to_rest(),
+            Outcome::Nothing => playback.pause(),
             Outcome::SwitchedWorld { in_task: true } => self.do_task(),
             Outcome::SwitchedWorld { in_task: false } => self.continue_lesson(),
-            Outcome::Highlights(highlights) if highlights.is_instant() => {
-                // A fault is answered at once, but its effects are still to come.
-                self.effects_follow = is_answer && playback.lesson().is_active();
-                playback.add_instant_highlights(highlights);
-                self.highlights_ended();
-            }
-            Outcome::Highlights(highlights) => {
-                self.effects_follow = is_answer;
-                let index = playback.add_highlights(highlights);
-                self.show_highlights(index);
+            Outcome::Moments { moments, to, then } => {
+                playback.add_part(from, to, &moments);
+                let timing = playback.timing().after(first_ms).lingering(then.is_some());
+                playback.start_highlights(from, to, moments, timing);
+                self.divergence = then;
+                if stops_at_first {
+                    playback.step_forward();
+                } else if playback.is_stepping() {
+                    playback.pause();
+                } else {
+                    self.begin_highlights();
+                }
             }
         }
     }
 
-    /// Shows the last highlights of this branch that have moments again.
+    /// Gives a lookahead up, as if it had never begun.
+    pub(super) fn abandon_lookahead(&mut self) {
+        let Some((lookahead, _)) = self.lookahead.take() else { return };
+        let (from, mut moments) = (lookahead.start(), self.playback.stop_recording());
+        self.playback.discard_after(from);
+        moments.retain(|moment| moment.cursor.position <= from.position);
+        self.playback.add_part(from, from, &moments);
+        (self.stops_at_first, self.reading_ms) = (false, 0.0);
+    }
+
+    /// Shows the last part of this branch again.
     pub(super) fn replay_highlights(&mut self) {
-        self.end_highlights();
-        let all = self.playback.timeline().highlights();
-        if let Some(last) = all.iter().rposition(Highlights::has_moments) {
-            self.show_highlights(last);
+        self.skip();
+        if let Some(last) = self.playback.timeline().moments().parts().last() {
+            self.show_part(*last);
         }
     }
 
-    /// Shows highlights from their beginning, or only their end with reduced motion.
-    fn show_highlights(&mut self, index: usize) {
-        self.playback.start_highlights(index);
-        if self.view.reduced_motion() {
+    /// Shows a known part from its beginning.
+    fn show_part(&mut self, part: Part) {
+        let moments = self.playback.timeline().moments().of(part).to_vec();
+        self.playback.start_highlights(part.from, part.to, moments, self.playback.timing());
+        self.begin_highlights();
+    }
+
+    /// Shows known events again, from here to the end of the next part. Returns false if there are none.
+    fn play_known(&mut self, timing: Timing) -> bool {
+        let shows = self.playback.resume_highlights(timing);
+        if shows {
+            self.begin_highlights();
+        }
+        shows
+    }
+
+    /// Shows the first picture of highlights. With reduced motion that is their end, or a worker at work.
+    fn begin_highlights(&mut self) {
+        if !self.view.reduced_motion() || self.playback.keeps_playing() {
+            self.continue_highlights(0.0);
+        } else if !self.playback.pause_at_work() {
             self.end_highlights();
-        } else {
-            self.playback.seek_start_of_highlights();
         }
     }
 
-    /// Shows known events again: the highlights of this moment from here on. Returns false if there are none.
-    fn play_known_highlights(&mut self) -> bool {
-        let here = self.world().position();
-        let mut all = self.playback.timeline().highlights().iter().enumerate();
-        match all.find(|(_, next)| here < next.end().position) {
-            Some((index, next)) if next.start().position < here => {
-                self.playback.resume_highlights(index);
-            }
-            Some((index, _)) => self.show_highlights(index),
-            None => return false,
-        }
-        true
+    /// Jumps to the end of the highlights, if any are shown, and stays there.
+    pub(super) fn skip(&mut self) {
+        self.playback.keep_playing(false);
+        self.end_highlights();
     }
 
-    /// Jumps to the end of the highlights, if any are shown.
-    pub(super) fn end_highlights(&mut self) {
+    fn end_highlights(&mut self) {
         if self.playback.shows_highlights() {
             self.continue_highlights(f64::INFINITY);
         }
@@ -187,20 +203,32 @@ impl Player {
     /// Shows the highlights for this many milliseconds.
     pub(super) fn continue_highlights(&mut self, ms: f64) {
         if self.playback.continue_highlights(ms) {
-            self.highlights_ended();
+            self.playback.poll_lesson();
         }
     }
 
-    fn highlights_ended(&mut self) {
-        self.playback.poll_lesson();
-        if !std::mem::take(&mut self.effects_follow) {
+    /// Goes on after highlights, as long as there is something to see.
+    pub(super) fn keep_playing(&mut self) {
+        if matches!(self.playback.pace(), Pace::Clock { .. }) {
+            return self.playback.play_by_clock();
+        }
+        let reading_ms = self.playback.reading_ms();
+        if self.play_known(self.playback.timing().after(reading_ms)) {
             return;
         }
-        // The typed line has its answer; its effects go on.
-        if self.playback.lesson().is_active() {
-            self.look_ahead(Until::Effects, |_| {});
-        } else if !self.view.reduced_motion() && !self.playback.is_stepping() {
-            self.playback.play_effects();
+        if is_busy(self.world()) || self.playback.timeline().filter().shows_inner() {
+            self.reading_ms = reading_ms;
+            self.look_ahead(Until::Next, |_| {});
+        } else {
+            self.playback.pause();
+        }
+    }
+
+    /// Lets a lesson that has failed in the learner's world go on in that of the reference run.
+    pub(super) fn leave_failed_world(&mut self) {
+        let Some(divergence) = self.divergence.take() else { return };
+        if self.playback.switch_world(divergence.log_len, self.playback.timeline().cursor()) {
+            self.continue_lesson();
         }
     }
 }

@@ -70,7 +70,7 @@ pub fn pacing(lesson: &Arc<Lesson>) -> Result<Pacing, TopologyError> {
         while player.is_showing() {
             player.tick(TICK_MS);
             ms += TICK_MS;
-            let story = player.playback.lesson().story(player.playback.timeline());
+            let story = player.playback.current_moment().and_then(|moment| moment.story.as_ref());
             let said = story.map(|story| story.caption.text());
             told.extend(said.filter(|said| told.last() != Some(said)));
         }

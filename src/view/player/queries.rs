@@ -11,8 +11,6 @@ use crate::lesson::Playthrough;
 use crate::view::actions::run_until::{Suggestion, suggestions};
 use crate::view::actions::table::{self, MenuAction};
 use crate::view::base::entity::Entity;
-use crate::view::base::names::Names;
-use crate::view::caption;
 use crate::view::model::LayoutHints;
 use crate::view::query::calls::{Calls, calls};
 use crate::view::query::files::{self, FilePanel};
@@ -39,14 +37,6 @@ impl Player {
     /// Returns the latest time that this branch has reached.
     pub fn reached(&self) -> Time {
         self.playback.timeline().history().head().now()
-    }
-
-    /// Returns the sentence for the hop at a position of this branch, for its mark on the timeline.
-    pub fn caption_at(&self, position: u64) -> Option<String> {
-        let timeline = self.playback.timeline();
-        let hop = timeline.hops().iter().find(|hop| hop.position == position)?;
-        let names = Names::new(timeline.history().ahead_of(position));
-        names.event(hop.first).map(|_| caption::hop(names, hop).text())
     }
 
     /// Returns the newest stream of this name.

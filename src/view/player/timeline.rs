@@ -1,4 +1,4 @@
-//! The timeline: all branches of history, each with its hops, console and highlights, and the cursor.
+//! The timeline: all branches of history, each with its hops, console and moments, and the cursor.
 
 mod recompute;
 
@@ -12,7 +12,8 @@ use crate::view::events::filter::Filter;
 use crate::view::events::step_index::{Hop, StepIndex};
 use crate::world::{History, Input, KEYFRAME_INTERVAL, Role, World};
 
-use super::highlights::{Cursor, Highlights};
+use super::highlights::Cursor;
+use super::moments::Moments;
 
 pub(super) use recompute::{Destination, Recompute};
 
@@ -26,20 +27,21 @@ struct BranchState {
     /// The version of the filter with which the index was made, if it is known.
     filtered: Option<u64>,
     console: Session,
-    highlights: Vec<Highlights>,
+    moments: Moments,
 }
 
 impl BranchState {
     /// Creates the state of a branch with these hops and an empty console.
     fn new(index: StepIndex) -> Self {
-        Self { index, filtered: None, console: Session::new(CONSOLE), highlights: Vec::new() }
+        Self { index, filtered: None, console: Session::new(CONSOLE), moments: Moments::default() }
     }
 
-    /// Returns the state of a branch that leaves this one at a position.
-    fn fork(&self, position: u64) -> Self {
+    /// Returns the state of a branch that leaves this one at a place.
+    fn fork(&self, end: Cursor) -> Self {
+        let position = end.position;
         let mut fork = Self { index: self.index.fork(position), ..self.clone() };
         fork.console.forget_after(position);
-        fork.highlights.retain(|highlights| highlights.end().position <= position);
+        fork.moments.truncate(end);
         fork
     }
 }
@@ -54,7 +56,7 @@ pub(crate) struct Timeline {
     filter: Filter,
     /// The number of changes of the filter.
     filter_version: u64,
-    /// The branch of a talk that was prepared. Its steps are the speaker's, not those of applications.
+    /// The branch of a talk that was prepared.
     talk: Option<BranchId>,
 }
 
@@ -144,22 +146,11 @@ impl Timeline {
         &self.branches[self.branch().0].console
     }
 
-    /// Returns the highlights of the current branch, in order.
-    pub(super) fn highlights(&self) -> &[Highlights] {
-        &self.branches[self.branch().0].highlights
+    /// Returns the moments of the current branch.
+    pub(super) fn moments(&self) -> &Moments {
+        &self.branches[self.branch().0].moments
     }
 
-    /// Returns the highlights since a position that have moments, in order, with their indexes. In the
-    /// others, time only passes. Those that end there, because their only moment was immediate, belong to
-    /// what was before.
-    pub(super) fn highlights_since(
-        &self,
-        position: u64,
-    ) -> impl DoubleEndedIterator<Item = (usize, &Highlights)> {
-        self.highlights().iter().enumerate().filter(move |(_, one)| {
-            one.has_moments() && one.start().position >= position && one.end().position > position
-        })
-    }
 
     /// Returns the branch of the talk, if there is one.
     pub(super) const fn talk(&self) -> Option<BranchId> {
@@ -227,17 +218,17 @@ impl Timeline {
 
     /// Applies an input to the world, now, and returns its hop. In the past that starts a new branch.
     pub(super) fn apply_input(&mut self, input: Input) -> Option<Hop> {
-        let (before, position) = (self.branch(), self.world().position());
+        let (before, left) = (self.branch(), self.cursor());
         self.history.apply_input(input);
-        self.copy_state(before, position);
+        self.copy_state(before, left);
         self.record()
     }
 
     /// Starts a new branch at this moment.
     pub(super) fn fork(&mut self) {
-        let (before, position) = (self.branch(), self.world().position());
+        let (before, left) = (self.branch(), self.cursor());
         self.history.fork();
-        self.copy_state(before, position);
+        self.copy_state(before, left);
     }
 
     /// Adds a branch of another history with the same beginning, up to a moment, and goes there.
@@ -250,9 +241,9 @@ impl Timeline {
 
     /// Discards the events after this moment.
     pub(super) fn cut(&mut self) {
-        let position = self.world().position();
+        let end = self.cursor();
         self.history.cut();
-        *self.state_mut() = self.state_mut().fork(position);
+        *self.state_mut() = self.state_mut().fork(end);
     }
 
     /// Makes the current branch that of a talk, or no branch.
@@ -273,16 +264,9 @@ impl Timeline {
         changed
     }
 
-    /// Adds highlights to this branch, removes those that end after they begin, and returns their index.
-    pub(super) fn add_highlights(&mut self, new: Highlights) -> usize {
-        let all = &mut self.state_mut().highlights;
-        all.retain(|old| old.end().position <= new.start().position);
-        all.push(new);
-        all.len() - 1
-    }
 
-    pub(super) fn highlights_mut(&mut self, index: usize) -> Option<&mut Highlights> {
-        self.state_mut().highlights.get_mut(index)
+    pub(super) fn moments_mut(&mut self) -> &mut Moments {
+        &mut self.state_mut().moments
     }
 
     /// Returns the console of the current branch, and the world that it works on.
@@ -310,10 +294,10 @@ impl Timeline {
         &mut self.branches[self.history.current().0]
     }
 
-    /// Copies the state of the former branch if history has left it at this position.
-    fn copy_state(&mut self, before: BranchId, position: u64) {
+    /// Copies the state of the former branch if history has left it at this place.
+    fn copy_state(&mut self, before: BranchId, left: Cursor) {
         if self.branch() != before {
-            self.branches.push(self.branches[before.0].fork(position));
+            self.branches.push(self.branches[before.0].fork(left));
             self.forget();
         }
     }
@@ -322,7 +306,7 @@ impl Timeline {
     fn record(&mut self) -> Option<Hop> {
         let index = &mut self.branches[self.history.current().0].index;
         index.forget_until(self.history.known_from(self.history.current()).unwrap_or(0));
-        index.record(self.history.cursor(), &self.filter, self.talk.is_some())
+        index.record(self.history.cursor(), &self.filter)
     }
 
     /// Rebuilds the current branch's index if the filter has changed since it was made.

@@ -13,28 +13,14 @@ const GROUPS: &[&str] =
 pub enum Icon {
     /// The icon of a fault.
     Fault(&'static FaultKind),
-    /// To the beginning.
-    First,
-    /// One hop back.
+    /// Back.
     Back,
     /// Play.
     Play,
     /// Pause.
     Pause,
-    /// One hop forward.
+    /// Forward.
     Forward,
-    /// To the end of the operation.
-    Over,
-    /// Until idle.
-    Idle,
-    /// Back to the step that matters before.
-    StepBack,
-    /// To the next step that matters.
-    StepForward,
-    /// Until a condition holds.
-    Until,
-    /// To the end.
-    Last,
     /// Start again.
     Restart,
     /// Cut.
@@ -77,8 +63,6 @@ pub enum Icon {
     Copy,
     /// Sun and moon.
     Theme,
-    /// A branch.
-    Branch,
     /// An arrow out of a box.
     Share,
     /// Skipped.
@@ -98,17 +82,10 @@ impl Icon {
     pub fn path(self) -> &'static str {
         match self {
             Self::Fault(kind) => kind.icon,
-            Self::First => "M4 3v10M13 3L7 8l6 5z",
             Self::Back => "M10.5 3l-5 5 5 5",
             Self::Play => "M5 3l8 5-8 5z",
             Self::Pause => PAUSE.icon,
             Self::Forward => "M5.5 3l5 5-5 5",
-            Self::Over => "M2 10a6 6 0 0 1 11-2M13 3v5H8M8 13h.01",
-            Self::Idle => "M3 4l4 4-4 4M8 4l4 4-4 4",
-            Self::StepBack => "M9 3L4 8l5 5M11 8h2",
-            Self::StepForward => "M7 3l5 5-5 5M3 8h2",
-            Self::Until => "M5 14V2l7 3-7 3",
-            Self::Last => "M12 3v10M3 3l6 5-6 5z",
             Self::Restart => "M13 8a5 5 0 1 1-1.5-3.5M13 2v3h-3",
             Self::Scissors => CUT.icon,
             Self::Heal => "M8 3v10M3 8h10",
@@ -138,7 +115,6 @@ impl Icon {
             Self::Queue => "M6 4h8M6 8h8M6 12h8M2.5 4h.01M2.5 8h.01M2.5 12h.01",
             Self::Key => "M4.5 5a3 3 0 1 0 0 6 3 3 0 0 0 0-6M7.5 8h7v3M11.5 8v2",
             Self::More => "M3 8h.01M8 8h.01M13 8h.01",
-            Self::Branch => "M5 3v10M5 9c5 0 6-2 6-5M5 3h.01M11 4h.01M5 13h.01",
         }
     }
 

@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 
-use super::{CurrentLesson, LessonPanels};
+use super::CurrentLesson;
 use crate::app::panels::code::{WIDE, calls, languages, listings};
 use crate::app::state::handle::PlayerHandle;
 
@@ -14,11 +14,11 @@ pub(super) fn CodePanel(
     lesson: CurrentLesson,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let opened = expect_context::<LessonPanels>();
+    let details = Memo::new(move |_| player.model.read().shows_details);
     let calls = calls(player);
     let codes = Memo::new(move |_| {
         let codes = lesson.get().map(|view| view.code.clone()).unwrap_or_default();
-        if codes.is_empty() && opened.details.get() {
+        if codes.is_empty() && details.get() {
             return calls.get().action.into_iter().collect();
         }
         codes

@@ -8,7 +8,6 @@ mod inline;
 mod navigation;
 mod parts;
 mod steps;
-mod story;
 mod text;
 
 use leptos::prelude::*;
@@ -25,14 +24,6 @@ use text::Text;
 
 pub(super) use navigation::go_to_next_lesson;
 pub(super) use steps::Steps;
-pub(super) use story::{Moments, Story};
-
-/// The state of the playback bar.
-#[derive(Clone, Copy)]
-pub(super) struct LessonPanels {
-    /// The exact captions and the full playback bar.
-    pub(super) details: RwSignal<bool>,
-}
 
 /// The column of text.
 #[component]
@@ -79,7 +70,6 @@ const fn tab_for(needed: NeededPanels, is_talk: bool) -> Option<DrawerTab> {
 
 /// Returns whether the lesson has shown all its moments, and the user is not trying something out.
 fn is_at_rest(model: &ViewModel) -> bool {
-    let highlights = model.highlights.as_ref();
     model.lesson.as_ref().is_some_and(|view| !view.is_free)
-        && highlights.is_none_or(|all| !all.playing && all.moments.iter().all(|one| one.past))
+        && model.playback.ends_part && !model.playback.playing
 }

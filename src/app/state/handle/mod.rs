@@ -126,10 +126,6 @@ impl PlayerHandle {
         self.state.with_value(|state| state.player.suggested_conditions())
     }
 
-    /// Returns the sentence for the event at a position of this branch.
-    pub(crate) fn caption_at(self, position: u64) -> Option<String> {
-        self.state.with_value(|state| state.player.caption_at(position))
-    }
 
     /// Returns the text of a link to the current moment.
     pub(crate) fn share_link(self) -> String {

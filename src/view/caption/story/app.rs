@@ -1,7 +1,9 @@
 //! Stories about the notes of applications: their calls, their work, and the meaning for them.
 
 use crate::client::{Answer, Call, Delivery, KvAppEvent, Note, Task, kv, object};
+use crate::console::TRACES;
 use crate::kernel::{CloseReason, EventKind, Span};
+use crate::nats::Message;
 use crate::world::{self, Role};
 
 use super::call::{AppCall, is_routine};
@@ -26,9 +28,20 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                     "no connection|{} is not connected to any server, so it cannot publish {} yet";
                 return warning(86, text, &[me, Word::The(&message.subject)]);
             }
-            begins(call)
+            // Whatever the user does has a caption, if only its exact sentence.
+            begins(call).or_else(|| template(8, "request", &[]).filter(|_| !app_call.op.own))
         }
-        Note::OpEnded { op, outcome } => call_result::ended(cx, AppCall::by(cx, by, *op)?, outcome),
+        Note::OpEnded { op, outcome } => {
+            let app_call = AppCall::by(cx, by, *op)?;
+            call_result::ended(cx, app_call, outcome).or_else(|| call_result::other(app_call, outcome))
+        }
+        Note::Retried { op, .. } => {
+            let Call::JsPublish { message, .. } = &*AppCall::by(cx, by, *op)?.op.call else {
+                return None;
+            };
+            let text = "{} retries|{} got no ack, so it publishes {} again";
+            warning(87, text, &[me, Word::The(&message.subject)])
+        }
         Note::Received { op, subject } => receives(cx, AppCall::by(cx, by, *op)?, subject),
         // A refused connection is no story: the client tries one server after the other.
         Note::Disconnected { why, .. } if *why == CloseReason::Refused.describe() => None,
@@ -132,8 +145,16 @@ fn works<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<Templa
 /// Returns the story of a message that reaches a subscriber or a reader of its stream.
 fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Option<Template<'a>> {
     let me = Word::Me;
-    if matches!(&*app_call.outermost().op.call, Call::Kv(_) | Call::Object(_)) {
-        return None;
+    let arrived = cx.step.events().find_map(|event| {
+        let EventKind::Arrived { sent, .. } = &event.kind else { return None };
+        cx.names().sent(*sent)?.2.message()
+    });
+    let whole = app_call.outermost().op;
+    match &*whole.call {
+        Call::Kv(op) if op.act == kv::OpKind::Watch && !whole.own => return watched(arrived?),
+        Call::Kv(_) | Call::Object(_) => return None,
+        _ if subject.starts_with(TRACES) => return None,
+        _ => {}
     }
     if subject.starts_with("$JS.EVENT.") {
         return match subject.contains("MAX_DELIVERIES") {
@@ -145,15 +166,20 @@ fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Op
             false => template(30, "{} gets it|{} gets a message from the server about it", &[me]),
         };
     }
-    let arrived = cx.step.events().find_map(|event| {
-        let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        cx.names().sent(*sent)?.2.message()
-    });
     match arrived.and_then(Delivery::of) {
         Some(from) => {
             template(60, "{} gets it|{} gets {}", &[me, Word::Item(subject, from.stream_seq)])
         }
         None => template(60, "{} gets it|{} gets {}", &[me, Word::The(subject)]),
+    }
+}
+
+/// Returns the story of a change of a key that reaches a person who watches it.
+fn watched(message: &Message) -> Option<Template<'_>> {
+    let words = [Word::Me, Word::Name(&message.subject), Word::Value(&message.payload)];
+    match kv::Operation::of(message) {
+        kv::Operation::Put => template(83, "{} sees it|The watch of {} reports: {} is {}", &words),
+        _ => template(83, "{} sees it|The watch of {} reports: {} is gone", &words),
     }
 }
 

@@ -1,6 +1,7 @@
 //! Stories about the results of calls.
 
 use crate::client::{Call, OpRecord, Outcome, kv, object};
+use crate::console::TRACES;
 use crate::kernel::{EventKind, Time};
 use crate::nats::Message;
 use crate::nats::api::{ApiError, PubAck};
@@ -73,6 +74,17 @@ pub(super) fn ended<'a>(
         (Outcome::Kv(result), Call::Kv(call)) => bucket(cx, op.started, call, result),
         (Outcome::Object(result), Call::Object(call)) => store(call, result),
         _ => None,
+    }
+}
+
+/// Returns the exact sentence for the result of a user's call that has no story.
+pub(super) fn other<'a>(app_call: AppCall<'a>, outcome: &Outcome) -> Option<Template<'a>> {
+    let op = app_call.op;
+    match (outcome, &*op.call) {
+        (Outcome::Sent { .. }, _) => None,
+        _ if op.own || op.part_of.is_some() => None,
+        (_, Call::Subscribe { subject, .. }) if subject.starts_with(TRACES) => template(80, "trace", &[]),
+        _ => template(10, "answer", &[]),
     }
 }
 
@@ -215,6 +227,16 @@ fn bucket<'a>(
         Ok(kv::KvResult::Revision(_) | kv::KvResult::Done) if !op.key.is_empty() => {
             changed(cx, since, KeyChange::of(op))
         }
+        Ok(kv::KvResult::Bucket(info)) if op.act == kv::OpKind::Add => {
+            let name = Word::Code(&op.bucket);
+            match info.config.max_age() {
+                Some(ttl) => {
+                    let text = "bucket ready|The bucket {} is ready. Each value expires after {}";
+                    template(81, text, &[name, Word::Wait(ttl)])
+                }
+                None => template(81, "bucket ready|The bucket {} is ready", &[name]),
+            }
+        }
         Ok(kv::KvResult::Entry(entry)) => {
             let words = [me, key, Word::Value(&entry.value), Word::Number(entry.revision)];
             let is_newer = |subject: &str| match SubjectKind::of(subject) {
@@ -256,6 +278,10 @@ fn store<'a>(
 ) -> Option<Template<'a>> {
     let (me, name) = (Word::Me, Word::Code(&op.name));
     match result {
+        Ok(object::ObjectResult::Stored(info)) if has_metadata(info) => {
+            let text = "ack|{} gets the ack. {} is safe, with its metadata: {}";
+            template(82, text, &[me, name, Word::Metadata(info)])
+        }
         Ok(object::ObjectResult::Stored(_)) => {
             template(82, "ack|{} gets the ack. {} is safe", &[me, name])
         }
@@ -273,4 +299,10 @@ fn store<'a>(
         }
         _ => None,
     }
+}
+
+fn has_metadata(info: &object::ObjectInfo) -> bool {
+    !info.headers.is_empty()
+        || !info.metadata.is_empty()
+        || info.description.as_ref().is_some_and(|text| !text.is_empty())
 }

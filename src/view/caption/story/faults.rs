@@ -13,6 +13,9 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     let (me, place) = (Word::Me, cx.event.place);
     match &cx.event.kind {
         EventKind::Crashed { .. } => match (cx.alike().len(), cx.names().world().client(place)) {
+            (_, None) if is_shut_down(cx) => {
+                template(91, "{} stops|{} has shut down in good order", &[me])
+            }
             (2.., _) if are_all(cx) => {
                 let cluster = Word::Cluster(cx.cluster());
                 warning(95, "all crash|All servers of {} crash", &[cluster])
@@ -21,6 +24,9 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             (_, Some(client)) => app_crashes(cx, client),
             (_, None) => server_crashes(cx),
         },
+        EventKind::Input(NodeInput::Stop) => {
+            template(74, "shutdown|{} is shutting down, and first hands over what it leads", &[me])
+        }
         EventKind::Started => match cx.alike().len() {
             2.. if are_all(cx) => {
                 let cluster = Word::Cluster(cx.cluster());
@@ -66,11 +72,24 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         EventKind::OneShotSet { one_shot: OneShotFault::Lose } => {
             warning(60, "an ack gets lost|The next ack for {} will get lost", &[me])
         }
-        EventKind::OneShotSet { .. }
-        | EventKind::LinkChanged { .. }
+        EventKind::OneShotSet { .. } => template(60, "fault set", &[]),
+        EventKind::LinkChanged { .. }
         | EventKind::Input(NodeInput::Condition(_)) => template(60, "changed", &[]),
         _ => None,
     }
+}
+
+/// Returns whether a server has ended because it was asked to.
+fn is_shut_down(cx: &Context<'_>) -> bool {
+    let place = cx.event.place;
+    let is_stop = |event: &world::Event| {
+        event.place == place && matches!(event.kind, EventKind::Input(NodeInput::Stop))
+    };
+    let last = || {
+        cx.earlier(|event| is_stop(event) || event.place == place && matches!(event.kind, EventKind::Started))
+    };
+    // A crash that is injected meanwhile has no cause.
+    cx.event.cause.is_some() && (cx.step.events().any(is_stop) || last().is_some_and(is_stop))
 }
 
 /// Returns whether the same happened to all servers of the cluster in this step.
@@ -130,6 +149,10 @@ fn server_crashes<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     let up = led.replicas.iter().filter(|copy| copy.state != ProcState::Down).count();
     match up * 2 > led.replicas.len() {
         true => warning(93, "{} crashes|{} crashes. {} has no leader now", &words),
+        false if led.replicas.len() == 1 => {
+            let text = "{} crashes|{} crashes. It has the only copy of {}, which is offline now";
+            warning(93, text, &words)
+        }
         false => {
             let text = "{} crashes|{} crashes. {} has no leader now, and no majority to elect one";
             warning(93, text, &words)

@@ -37,6 +37,19 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::StreamUpdated { stream } if leads(cx, stream) => {
             template(72, "changed|{} has a new configuration", &[cx.stream(stream)])
         }
+        Note::MembersChanged { group, members } => {
+            let stream = stream_of(cx, group).filter(|stream| leads(cx, stream))?;
+            let words = [cx.stream(stream), Word::Spelled(members.len() as u64), Word::All(members)];
+            match members.len() {
+                1 => template(79, "replicas|{} has only {} replica now, on {}", &words),
+                _ => template(79, "replicas|{} has {} replicas now, on {}", &words),
+            }
+        }
+        Note::SnapshotInstalled { group, .. } => {
+            let words = [me, cx.stream(stream_of(cx, group)?)];
+            template(58, "{} catches up|{} catches up: it gets a snapshot of {}", &words)
+        }
+        Note::Traced { .. } => template(50, "traced at {}", &[]),
         // The last server that had it.
         Note::StreamDeleted { stream, .. } if cx.view(stream).is_none() => {
             template(72, "deleted|{} is deleted", &[Word::Code(stream)])
@@ -272,7 +285,7 @@ fn removed<'a>(
                 template(84, text, &[key, what])
             }
             by => {
-                let text = "deleted|The purge of {} matches other keys as well: {} are deleted";
+                let text = "deleted|The purge of {} matches other keys as well, and deletes {}";
                 warning(90, text, &[Word::Name(by), what])
             }
         },
@@ -302,7 +315,8 @@ fn removed<'a>(
             template(83, "removed|{} deletes the old chunks of {}", &[name, object])
         }
         (Removal::Deleted | Removal::Purged, _) => {
-            template(83, "deleted|{} is deleted from {}", &[what, name])
+            let verb = Word::Said(if count == 1 { "is" } else { "are" });
+            template(83, "deleted|{} {} deleted from {}", &[what, verb, name])
         }
     }
 }

@@ -40,7 +40,7 @@ fn told_of(name: &str, text: &str) -> Vec<(String, Vec<(f64, Story)>)> {
             all.push((lesson.steps[step].title.clone(), Vec::new()));
             next = steps.next();
         }
-        let hop = step_index.record(world, &filter, false);
+        let hop = step_index.record(world, &filter);
         if let Some(story) = hop.and_then(|hop| story(Names::new(world), &hop)) {
             let at = world.now().nanos() as f64 / 1e9;
             all.last_mut().unwrap().1.push((at, story));

@@ -5,11 +5,12 @@ use std::fmt::Display;
 use std::sync::Arc;
 
 use crate::client::Task;
+use crate::client::object::ObjectInfo;
 use crate::console::capitalized;
 use crate::kernel::{EventKind, ProcId, Span};
 use crate::nats::Message;
 use crate::view::base::entity::Entity;
-use crate::view::base::format::{brief, escaped, short, spelled};
+use crate::view::base::format::{brief, escaped, list, short, spelled};
 use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::bucket::{BucketKind, SubjectKind};
 
@@ -26,6 +27,8 @@ pub(super) enum Word<'a> {
     Me,
     /// A process.
     Who(ProcId),
+    /// Several processes.
+    All(&'a [ProcId]),
     /// All processes where the same happened in this step.
     Alike,
     /// The servers to which a leader sends copies in this step.
@@ -46,6 +49,8 @@ pub(super) enum Word<'a> {
     Refusal(&'a Message),
     /// The key or object of a subject.
     Name(&'a str),
+    /// The names of an object's headers and metadata, and whether it has a description.
+    Metadata(&'a ObjectInfo),
     /// Quoted words.
     Said(&'a str),
     /// "3"
@@ -92,6 +97,7 @@ impl Word<'_> {
         let text = match self {
             Self::Me => return out.process(names, cx.event.place),
             Self::Who(process) => return out.process(names, *process),
+            Self::All(processes) => return out.processes(names, processes),
             Self::Alike => return out.processes(names, &cx.alike()),
             Self::Receivers => return out.processes(names, &receivers(cx)),
             Self::Plain(cluster, name) | Self::Stream(cluster, name) => {
@@ -122,6 +128,12 @@ impl Word<'_> {
                 };
             }
             Self::Cluster(cluster) => names.cluster(*cluster).to_owned(),
+            Self::Metadata(info) => {
+                let described = info.description.iter().filter(|text| !text.is_empty());
+                let names = info.headers.keys().chain(info.metadata.keys());
+                let names = names.map(|name| short(name, VALUE));
+                list(&described.map(|_| "a description".to_owned()).chain(names).collect::<Vec<_>>())
+            }
             Self::Said(text) => (*text).to_owned(),
             Self::Number(number) => number.to_string(),
             Self::Spelled(number) => spelled(*number),

@@ -12,16 +12,16 @@ use crate::lesson::condition::ViewedItem;
 use crate::lesson::link::LessonPosition;
 use crate::lesson::{LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason};
 use crate::view::base::entity::Entity;
-use crate::view::caption::Story;
 use crate::view::events::step_index::Hop;
 use crate::view::lesson_panel::panel;
 use crate::view::model::lesson::LessonView;
 use crate::world::{Input, World};
 
-use super::highlights::{Cursor, Highlights};
-use super::idle::is_idle;
+use super::highlights::Cursor;
 use super::timeline::Timeline;
 use reference_run::{ReferenceRun, Trial};
+
+pub(super) use reference_run::Divergence;
 
 /// A lesson that is being played. Undo keeps a copy of it.
 #[derive(Debug, Clone)]
@@ -49,8 +49,6 @@ pub(crate) struct LessonRunner {
     reference: Option<Box<ReferenceRun>>,
     /// The check whether the lesson still works in the learner's world.
     trial: Option<Trial>,
-    /// True if the exact sentence behind a lesson's caption is shown.
-    details: bool,
 }
 
 /// Reading.
@@ -74,15 +72,7 @@ impl LessonRunner {
         self.active.is_some()
     }
 
-    /// Returns whether the exact sentence behind a lesson's caption is shown.
-    pub(super) const fn shows_details(&self) -> bool {
-        self.details
-    }
 
-    /// Returns whether a lesson's story is told instead of every hop.
-    pub(super) const fn tells_story(&self) -> bool {
-        self.is_active() && !self.details
-    }
 
     pub(super) fn playthrough(&self) -> Option<&Playthrough> {
         self.active.as_ref().map(|active| &active.play)
@@ -169,10 +159,6 @@ impl LessonRunner {
         !matches!(self.wait_reason(timeline), None | Some(WaitReason::Engine | WaitReason::Goal(_)))
     }
 
-    /// Returns whether it waits for the reader, or nothing more happens by itself.
-    pub(super) fn is_idle(&self, timeline: &Timeline) -> bool {
-        self.waits_for_reader(timeline) || is_idle(timeline.world(), timeline.filter())
-    }
 
     /// Returns the time at which to poll the lesson even if nothing happens before.
     pub(super) fn wakes_at(&self, timeline: &Timeline) -> Option<Time> {
@@ -196,21 +182,7 @@ impl LessonRunner {
         events.any(|event| about.iter().any(|query| query.matches(world, event)))
     }
 
-    /// Returns the last story in the highlights of this step up to this moment.
-    pub(super) fn story<'a>(&self, timeline: &'a Timeline) -> Option<&'a Story> {
-        let here = timeline.world().position();
-        let all = timeline.highlights_since(self.step_start());
-        all.rev().find_map(|(_, highlights)| highlights.story_at(here))
-    }
 
-    /// Returns the highlights that contain this moment, or the last ones before it in this step.
-    pub(super) fn highlights<'a>(&self, timeline: &'a Timeline) -> Option<&'a Highlights> {
-        let here = timeline.world().position();
-        // Those that begin here are still to come, unless their first moment is this one.
-        let is_here = |one: &&Highlights| one.positions().next().is_some_and(|first| first <= here);
-        let all = || timeline.highlights_since(self.step_start()).map(|(_, one)| one);
-        all().rfind(is_here).or_else(|| all().next())
-    }
 
     /// Returns the lesson panel.
     pub(super) fn view(&self, timeline: &Timeline) -> Option<Arc<LessonView>> {
@@ -229,9 +201,6 @@ impl LessonRunner {
 
 /// The learner's actions.
 impl LessonRunner {
-    pub(super) const fn show_details(&mut self, shown: bool) {
-        self.details = shown;
-    }
 
     /// Removes the remarks of the panel on what happened last: that a try has failed, or that the world has
     /// changed.

@@ -28,7 +28,7 @@ impl ReferenceRun {
     fn advance(&mut self, filter: &Filter) -> bool {
         let index = &mut self.index;
         self.autoplay.advance(&mut |world| {
-            index.record(world, filter, false);
+            index.record(world, filter);
         })
     }
 

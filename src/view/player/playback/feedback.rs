@@ -1,6 +1,6 @@
-//! Feedback on what has just happened: pulses, the length of a skipped stretch, and announcements.
+//! Feedback on what has just happened: pulses and announcements.
 
-use crate::kernel::{EventId, Span};
+use crate::kernel::EventId;
 use crate::view::events::step_index::Hop;
 use crate::view::model::{Announcement, Pulse, Stage};
 use crate::view::player::timeline::Timeline;
@@ -11,8 +11,6 @@ use crate::world::World;
 const PULSE_MS: f64 = 650.0;
 /// The age at which a pulse is drawn with reduced motion.
 const STILL_AGE: f64 = 0.35;
-/// The time for which the length of a skipped stretch is shown, in screen milliseconds.
-const SKIPPED_MS: f64 = 1_600.0;
 /// The least time between two announcements, in screen milliseconds.
 pub(crate) const ANNOUNCE_MS: f64 = 500.0;
 
@@ -23,8 +21,6 @@ pub(crate) struct Feedback {
     screen_ms: f64,
     /// The pulsing events, and the screen time at which each pulse began.
     pulses: Vec<(EventId, f64)>,
-    /// The length of the last skipped stretch, and the screen time at which it was skipped.
-    skipped: Option<(Span, f64)>,
     announcement: Announcement,
     to_announce: Option<String>,
     announced_ms: f64,
@@ -66,30 +62,17 @@ impl Feedback {
         &self.announcement
     }
 
-    /// Returns the length of the idle stretch that was just skipped.
-    pub(super) fn skipped(&self) -> Option<Span> {
-        self.skipped.map(|(span, _)| span)
-    }
 
     /// Returns whether something changes as screen time passes. With reduced motion, pulses stand `still`.
     pub(crate) fn is_active(&self, still: bool) -> bool {
-        (!still && !self.pulses.is_empty()) || self.skipped.is_some() || self.to_announce.is_some()
+        (!still && !self.pulses.is_empty()) || self.to_announce.is_some()
     }
 
-    /// Shows that an idle stretch was skipped.
-    pub(super) const fn show_skipped(&mut self, span: Span) {
-        self.skipped = Some((span, self.screen_ms));
-    }
 
     pub(super) fn clear_pulses(&mut self) {
         self.pulses.clear();
     }
 
-    /// Removes everything that is drawn.
-    pub(super) fn clear(&mut self) {
-        self.pulses.clear();
-        self.skipped = None;
-    }
 
     /// Lets screen time pass.
     pub(super) fn pass(&mut self, ms: f64) {
@@ -107,7 +90,6 @@ impl Feedback {
     pub(super) fn fade(&mut self) {
         let now = self.screen_ms;
         self.pulses.retain(|(_, born)| now - born < PULSE_MS);
-        self.skipped = self.skipped.filter(|(_, born)| now - born < SKIPPED_MS);
         if now - self.announced_ms < ANNOUNCE_MS {
             return;
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::kernel::LoggedInput;
 use crate::lesson::{Lesson, LessonEvent, Playthrough, WaitReason};
 use crate::view::player::highlights::Cursor;
-use crate::view::player::lesson_runner::LessonRunner;
+use crate::view::player::lesson_runner::{Divergence, LessonRunner};
 use crate::world::{Input, TopologyError, World};
 
 use super::{Mode, Playback};
@@ -21,6 +21,11 @@ impl Playback {
 
     pub(crate) const fn lesson(&self) -> &LessonRunner {
         &self.lesson
+    }
+
+    /// Returns whether the current branch is that of a lesson.
+    pub(crate) fn is_in_lesson(&self) -> bool {
+        self.lesson.is_on_branch(&self.timeline)
     }
 
     /// Returns the lesson, for the learner's choices. Its moves need the timeline, so they are made here.
@@ -42,6 +47,7 @@ impl Playback {
 
     /// Enters the next step. Returns false if this one is not over yet.
     pub(crate) fn enter_next_step(&mut self) -> bool {
+        self.file_moments();
         self.lesson.enter_next_step(self.timeline.world())
     }
 
@@ -112,10 +118,11 @@ impl Playback {
     /// Goes to the moment after an event of a step, as if the lesson had done everything before by itself.
     /// Returns false if there is no such event.
     pub(crate) fn skip_to(&mut self, step: usize, event: &LessonEvent) -> bool {
+        self.file_moments();
         let skipped = self.lesson.skip_to(&mut self.timeline, step, event);
         if skipped {
             self.mode = Mode::Paused;
-            self.reset_clock();
+            self.flights = None;
         }
         skipped
     }
@@ -123,7 +130,7 @@ impl Playback {
     /// Plays the lesson ahead for this many engine steps. Returns whether there is more to do.
     pub(crate) fn prepare_lesson(&mut self, steps: u32) -> bool {
         let was_running = self.lesson.is_trial_running();
-        let more = self.recording.is_none() && self.lesson.prepare(steps, self.timeline.filter());
+        let more = self.mode != Mode::Lookahead && self.lesson.prepare(steps, self.timeline.filter());
         if was_running && !self.lesson.is_trial_running() {
             self.avoid_wrong_question();
         }
@@ -143,15 +150,9 @@ impl Playback {
         }
     }
 
-    /// Switches to the world of the reference run if the lesson has differed from it since its log had this
-    /// length, at the moment `since`. Then returns whether the open task must be done there.
-    pub(crate) fn switch_world_if_diverged(
-        &mut self,
-        log_len: usize,
-        since: Cursor,
-    ) -> Option<bool> {
-        let divergence = self.lesson.check_progress(&self.timeline, log_len)?;
-        self.switch_world(divergence.log_len, since).then_some(divergence.in_task)
+    /// Returns where the lesson has differed from the reference run since its log had this length.
+    pub(crate) fn check_lesson(&mut self, log_len: usize) -> Option<Divergence> {
+        self.lesson.check_progress(&self.timeline, log_len)
     }
 
     /// Switches to the world of the reference run before a step that would not work in the learner's.
@@ -169,13 +170,14 @@ impl Playback {
 
     /// Continues in the world of the reference run, from the point where the learner's log had this length.
     /// Undo restores the learner's world at `left`. Returns false if that is impossible.
-    fn switch_world(&mut self, log_len: usize, left: Cursor) -> bool {
+    pub(crate) fn switch_world(&mut self, log_len: usize, left: Cursor) -> bool {
+        self.file_moments();
         let branch = self.timeline.branch();
         let switched = self.lesson.switch_world(&mut self.timeline, log_len);
         if switched {
             self.push_undo_to(branch, left, None);
             self.mode = Mode::Paused;
-            self.reset_clock();
+            self.flights = None;
         }
         switched
     }

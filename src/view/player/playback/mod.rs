@@ -3,13 +3,12 @@
 //!
 //! Others can read its timeline, but only the playback changes it.
 
-mod clock;
 mod feedback;
-mod folded;
 mod highlights;
 mod lesson;
 mod play;
 mod recompute;
+mod recording;
 mod run;
 mod seek;
 mod until;
@@ -20,22 +19,23 @@ use std::sync::Arc;
 use crate::client::Note as ClientNote;
 use crate::client::object::File;
 use crate::console::{Session, TRACES};
-use crate::kernel::{EventId, EventKind, LoggedInput, Time};
+use crate::kernel::{BranchId, EventId, EventKind, LoggedInput, Time};
 use crate::view::base::entity::Entity;
 use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::caption;
+use crate::view::events::filter::Filter;
 use crate::view::events::step_index::Hop;
 use crate::view::model::Pace;
-use crate::view::stage::motion::Flight;
+use crate::view::stage::motion::{self, Flight};
 use crate::world::{Input, Note, World};
 
-use super::highlights::Moment;
+use super::highlights::Highlights;
 use super::lesson_runner::LessonRunner;
 use super::timeline::Timeline;
-use clock::Clock;
 use feedback::Feedback;
 use recompute::Jump;
+use recording::Recording;
 use run::Run;
 use seek::UndoEntry;
 use until::AwaitedCondition;
@@ -43,6 +43,7 @@ use until::AwaitedCondition;
 #[cfg(test)]
 pub(super) use feedback::ANNOUNCE_MS;
 pub(super) use until::CONDITION_LIMIT;
+pub(super) use view::Standstill;
 
 /// The most operations of a console command that can begin at the same moment.
 const AT_ONCE: u32 = 8;
@@ -54,18 +55,16 @@ const FAST_CLOCK: f64 = 0.1;
 pub(crate) enum Mode {
     /// Nothing.
     Paused,
-    /// Playing.
-    Play,
-    /// Playing up to the next hop.
-    Hop,
+    /// Playing by the clock.
+    Clock,
     /// Running as fast as possible.
     Run(Run),
     /// Computing a forgotten stretch again, to jump there.
     Recompute,
     /// Recording moments for a lookahead.
     Lookahead,
-    /// Showing the highlights of the current branch that have this index.
-    Highlights(usize),
+    /// Showing highlights.
+    Highlights,
 }
 
 /// Moves the current moment.
@@ -73,22 +72,33 @@ pub(crate) enum Mode {
 pub(crate) struct Playback {
     timeline: Timeline,
     lesson: LessonRunner,
-    clock: Clock,
+    /// The shown frames in flight; none if they must be computed again.
+    flights: Option<Vec<Flight>>,
     feedback: Feedback,
     mode: Mode,
     pace: Pace,
-    /// True if it has stopped by itself, because nothing more happens.
-    at_rest: bool,
-    /// True while the user goes from step to step: then nothing else starts the clock.
+    /// The highlights that were shown last.
+    shown: Option<Highlights>,
+    /// True if more highlights follow those.
+    keeps_playing: bool,
+    /// True if the routine of applications has captions.
+    tells_routine: bool,
+    /// True while the user goes from hop to hop: then their clicks are not played.
     is_stepping: bool,
-    /// The position of the action that started the clock, until the user stops it or steps.
-    last_action: Option<u64>,
+    /// The branch whose end was run ahead last, and the furthest position of it that the user has seen.
+    unseen: Option<(BranchId, u64)>,
+    /// The position of the caption that was announced last …
+    announced: Option<u64>,
+    /// … and the screen time since then, in milliseconds.
+    caption_ms: f64,
+    /// The screen time since the last part was made while the clock runs, in milliseconds.
+    recording_ms: f64,
     /// The condition that the current run waits for.
     awaited: Option<AwaitedCondition>,
     /// The next time at which the console must be polled, even if nothing happens until then.
     wake_at: Option<Time>,
-    /// The moments for the next highlights, during a lookahead.
-    recording: Option<Vec<Moment>>,
+    /// The moments of the latest events, until they become a part.
+    recording: Option<Recording>,
     /// The jump that waits for a forgotten stretch.
     jump: Option<Box<Jump>>,
     undo: Vec<UndoEntry>,
@@ -103,13 +113,18 @@ impl Playback {
         Self {
             timeline,
             lesson: LessonRunner::default(),
-            clock: Clock::default(),
+            flights: None,
             feedback: Feedback::new(),
             mode: Mode::Paused,
             pace: Pace::default(),
-            at_rest: false,
+            shown: None,
+            keeps_playing: false,
+            tells_routine: true,
             is_stepping: false,
-            last_action: None,
+            unseen: None,
+            announced: None,
+            caption_ms: 0.0,
+            recording_ms: 0.0,
             awaited: None,
             wake_at: None,
             recording: None,
@@ -140,12 +155,13 @@ impl Playback {
 
     /// Returns the shown frames in flight.
     pub(super) fn flights(&mut self) -> &[Flight] {
-        self.clock.flights(&self.timeline)
+        let timeline = &self.timeline;
+        self.flights.get_or_insert_with(|| motion::flights(timeline.world(), timeline.filter()))
     }
 
     /// Returns whether a shown frame is on its way and will arrive.
     pub(super) fn has_flights(&mut self) -> bool {
-        self.clock.next_flight(&self.timeline).is_some()
+        self.flights().iter().any(|flight| flight.arrives < Time::MAX)
     }
 
     /// Makes the current branch that of a talk, or no branch.
@@ -153,12 +169,21 @@ impl Playback {
         self.timeline.set_talk(talk);
     }
 
-    /// Shows or hides classes of traffic.
-    pub(super) fn show_classes(&mut self, classes: &[Class], shown: bool) {
-        if self.timeline.show_classes(classes, shown) {
-            self.clock.forget_flights();
-            self.at_rest = false;
-        }
+    /// Shows or hides a class of traffic.
+    pub(super) fn show_class(&mut self, class: Class, shown: bool) {
+        self.timeline.show_classes(&[class], shown);
+        self.flights = None;
+    }
+
+    /// Shows all messages of Raft and all heartbeats, or only the usual ones if all are shown.
+    pub(super) fn toggle_inner(&mut self) {
+        let shows_all = !self.timeline.filter().shows_inner();
+        let usual = Filter::for_clusters(self.timeline.world().topology().clusters.len());
+        let (shown, hidden): (Vec<Class>, Vec<Class>) =
+            Class::INNER.into_iter().partition(|class| shows_all || usual.shows(*class));
+        self.timeline.show_classes(&shown, true);
+        self.timeline.show_classes(&hidden, false);
+        self.flights = None;
     }
 
     /// Records that the user selected something: a task may be about it, and the console follows a client.
@@ -172,22 +197,22 @@ impl Playback {
     /// Advances by one position. Returns the hop there, if it is one; the outer option is none if nothing
     /// is left to do.
     pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
-        let events = self.timeline.world().sim().trace().len();
-        let new = self.timeline.advance()?;
-        self.clock.forget_flights();
-        // Events that are not shown may have a story too: a message has reached a majority, or a mirror
-        // is up to date.
-        if self.recording.is_some()
-            && let Some(hop) = new.or_else(|| self.timeline.index().newest(self.timeline.world()))
-        {
-            self.record_moment(hop);
-        }
+        let first = EventId(self.timeline.world().sim().trace().len());
+        let (before, is_new) = (self.timeline.cursor(), self.timeline.at_head());
+        self.timeline.advance()?;
+        self.flights = None;
         let position = self.timeline.world().position();
+        let hop = self.timeline.hop().filter(|hop| hop.position == position);
+        if is_new || self.mode == Mode::Lookahead {
+            // Events that are not shown may have a story too: a message has reached a majority, or a
+            // mirror is up to date.
+            self.record(before, hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first)));
+        }
         self.poll_lesson();
-        if concerns_console(self.timeline.world(), EventId(events)) {
+        if concerns_console(self.timeline.world(), first) {
             self.poll_console();
         }
-        Some(new.or_else(|| self.timeline.hop().filter(|hop| hop.position == position)))
+        Some(hop)
     }
 
     /// Advances to the next event, or to the next time at which the lesson or the console must be polled.
@@ -210,7 +235,8 @@ impl Playback {
     /// shown yet; events that were shown are kept as another branch.
     pub(super) fn prepare_for_input(&mut self) {
         // A talk is kept, whatever is tried out beside it.
-        let unseen = self.shows_highlights() && self.timeline.talk().is_none();
+        let unseen = self.is_rest_unseen() && !self.timeline.is_on_talk();
+        self.pause();
         if !self.lesson.accept_input(&self.timeline, unseen) {
             self.leave_lesson();
         }
@@ -219,7 +245,6 @@ impl Playback {
             return;
         }
         if unseen {
-            self.pause();
             return self.cut();
         }
         let before = self.timeline.branch();
@@ -227,21 +252,28 @@ impl Playback {
         self.lesson.forget_later(&self.timeline, before);
     }
 
-    /// Applies an input to the world, and shows it.
+    /// Applies an input to the world, and records it.
     pub(super) fn apply_input(&mut self, input: Input) {
+        let first = EventId(self.timeline.world().sim().trace().len());
         let hop = self.timeline.apply_input(input);
-        self.reset_clock();
-        match hop {
-            Some(hop) if self.recording.is_some() => self.record_moment(hop),
-            Some(hop) => self.show_hop(hop),
-            None => {}
-        }
+        self.flights = None;
+        let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
+        // A part begins after its action.
+        self.record(self.timeline.cursor(), step);
     }
 
-    /// Applies a recorded input at its time, without showing it.
+    /// Applies a recorded input at its time. It begins a part, unless it is the next request of a command.
     pub(super) fn replay_input(&mut self, logged: &LoggedInput<Input>) {
+        let is_call = matches!(logged.input, Input::Call { .. });
+        if !is_call || logged.at > self.timeline.world().now() {
+            self.file_moments();
+        }
+        self.tells_routine = false;
         self.timeline.idle_until(logged.at);
-        self.timeline.apply_input(logged.input.clone());
+        if self.timeline.is_on_talk() {
+            self.echo(&logged.input);
+        }
+        self.apply_input(logged.input.clone());
     }
 
     /// Writes the equivalent command line of a click into the console, and returns it.
@@ -289,6 +321,7 @@ impl Playback {
     /// Lets screen time pass for the feedback.
     pub(super) fn pass_screen_time(&mut self, ms: f64) {
         self.feedback.pass(ms);
+        self.caption_ms += ms;
     }
 
     /// Ends the feedback whose time is over.
@@ -300,31 +333,27 @@ impl Playback {
     fn cut(&mut self) {
         self.timeline.cut();
         self.lesson.forget_later(&self.timeline, self.timeline.branch());
-        self.reset_clock();
+        self.flights = None;
     }
 
-    /// Resets everything that was computed for the cursor's former position.
-    fn reset_clock(&mut self) {
-        self.clock = Clock::default();
-        self.at_rest = false;
-    }
 
-    /// Shows and announces a hop.
-    fn show_hop(&mut self, hop: Hop) {
-        self.feedback.pulse(&self.timeline, hop);
-        self.announce_hop(hop);
-    }
 
-    /// Announces the sentence of a hop; in a lesson, only the story of its moment, if it has one.
-    fn announce_hop(&mut self, hop: Hop) {
-        let text = if self.lesson.tells_story() {
-            let highlights = self.lesson_highlights();
-            let highlights = highlights.filter(|one| one.positions().any(|p| p == hop.position));
-            highlights.and_then(|one| one.story_at(hop.position)).map(|story| story.caption.text())
-        } else {
-            Some(caption::hop(Names::new(self.timeline.world()), &hop).text())
+    /// Announces the caption if it has changed; while the user goes from hop to hop, the exact sentence.
+    pub(super) fn announce_caption(&mut self) {
+        let hop = self.timeline.hop().filter(|_| self.is_stepping);
+        let moment = self.current_moment();
+        let position = hop.map(|hop| hop.position).or(moment.map(|moment| moment.cursor.position));
+        if position == self.announced {
+            return;
+        }
+        let text = match (hop, moment.and_then(|moment| moment.story.as_ref())) {
+            (Some(hop), _) => caption::hop(Names::new(self.timeline.world()), &hop).text(),
+            (None, Some(story)) => story.caption.text(),
+            (None, None) if self.lesson.is_active() => String::new(),
+            (None, None) => "The beginning.".to_owned(),
         };
-        self.feedback.announce(text.unwrap_or_default());
+        (self.announced, self.caption_ms) = (position, 0.0);
+        self.feedback.announce(text);
     }
 }
 

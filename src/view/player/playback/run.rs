@@ -4,7 +4,7 @@ use crate::client::{Note as ClientNote, OpId};
 use crate::kernel::{EventKind, ProcId, Span, Time};
 use crate::view::events::step_index::Hop;
 use crate::view::model::Busy;
-use crate::view::player::idle::{are_sourcings_idle, has_faults};
+use crate::view::player::under_way::are_sourcings_settled;
 use crate::view::query::files;
 use crate::world::{Note, World};
 
@@ -82,8 +82,8 @@ impl Playback {
     /// Runs to the end of the current operation, or of the next known one.
     pub(crate) fn step_over(&mut self) {
         self.leave_waiting_lesson();
-        if self.nothing_to_come() {
-            return self.play();
+        if self.has_no_more_hops() {
+            return self.pause();
         }
         let comes = self.timeline.later_hops().iter().any(|hop| self.ends_an_operation(*hop));
         let is_open = self.timeline.world().open_ops() > 0;
@@ -93,7 +93,7 @@ impl Playback {
     /// Starts a run towards a goal, with a first slice at once.
     pub(super) fn run(&mut self, goal: Goal, limit: Span) {
         let from = self.timeline.world().now();
-        self.at_rest = false;
+        self.pause();
         let run = Run { goal, from, limit: from + limit };
         self.mode = Mode::Run(run);
         self.continue_run(run);
@@ -111,7 +111,6 @@ impl Playback {
         for _ in 0..slice {
             if self.is_reached(run.goal)
                 || self.timeline.next_at().is_none_or(|next| next > run.limit)
-                || (run.goal == Goal::Hop && !self.clock.knows_flights() && self.nothing_to_come())
             {
                 return self.end_run(run);
             }
@@ -129,13 +128,14 @@ impl Playback {
         match goal {
             Goal::Time(at) => self.timeline.next_at().is_none_or(|next| next > at),
             Goal::Idle => {
+                let flies = self.has_flights();
                 let world = self.timeline.world();
                 // Before the end of the branch, recorded inputs are still to come.
                 self.timeline.at_head()
                     && world.open_ops() == 0
-                    && self.clock.next_flight(&self.timeline).is_none()
+                    && !flies
                     && !self.timeline.console().is_running(world)
-                    && (has_faults(world) || are_sourcings_idle(world))
+                    && are_sourcings_settled(world)
             }
             Goal::Op(client, op) => {
                 let record = self.timeline.world().client(client).and_then(|client| client.op(op));
@@ -159,14 +159,6 @@ impl Playback {
         if let Goal::Time(at) = run.goal {
             self.timeline.idle_until(at);
         }
-        self.pause();
-        let stood_still = self.timeline.world().now() == run.from;
-        self.reset_clock();
-        match self.timeline.hop() {
-            Some(_) if stood_still && self.nothing_to_come() => self.come_to_rest(),
-            Some(hop) => self.show_hop(hop),
-            None if self.nothing_to_come() => self.come_to_rest(),
-            None => {}
-        }
+        self.after_seek();
     }
 }

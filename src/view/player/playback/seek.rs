@@ -1,14 +1,14 @@
-//! Jumps of the cursor: to hops, milestones, positions and times, to other branches, and back by undo.
+//! Jumps of the cursor: to hops, positions and times, to other branches, and back by undo.
 
 use crate::kernel::{BranchId, EventId, LoggedInput, Span, Time};
-use crate::view::events::step_index::Hop;
+use crate::view::player::scale::Scale;
 use crate::view::player::highlights::Cursor;
 use crate::view::player::lesson_runner::ActiveLesson;
 use crate::view::player::timeline::Destination;
 use crate::world::Input;
 
 use super::run::Goal;
-use super::{Mode, Playback};
+use super::Playback;
 
 /// The longest virtual time a hop looks ahead.
 const HOP_LIMIT: Span = Span::secs(90);
@@ -25,73 +25,48 @@ pub(super) struct UndoEntry {
 }
 
 impl Playback {
-    /// Returns whether the user goes from step to step: then nothing else starts the clock.
+    /// Returns whether the user goes from hop to hop: then their clicks are not played.
     pub(crate) const fn is_stepping(&self) -> bool {
         self.is_stepping
     }
 
-    pub(crate) const fn start_stepping(&mut self) {
-        self.is_stepping = true;
+    pub(crate) const fn set_stepping(&mut self, steps: bool) {
+        self.is_stepping = steps;
     }
 
-    /// Ends stepping. The next step goes on from where the picture is then.
-    pub(crate) const fn stop_stepping(&mut self) {
-        self.is_stepping = false;
-        self.last_action = None;
-    }
-
-    /// Goes to the next hop: at once if `hurry`, else playing.
+    /// Goes to the next hop: at once if `hurry`, else showing the way there.
     pub(crate) fn hop_forward(&mut self, hurry: bool) {
-        self.start_stepping();
-        if self.lesson.tells_story() && self.step_moment(true) {
-            return;
-        }
-        self.leave_waiting_lesson();
         // A second press does not wait for the first one's frame to arrive.
-        let hurry = hurry || matches!(self.mode, Mode::Hop | Mode::Run(_));
-        if self.nothing_to_come() {
-            return self.play();
+        if self.is_stepping && self.shows_highlights() {
+            self.continue_highlights(f64::INFINITY);
         }
-        if hurry {
-            return self.run(Goal::Hop, HOP_LIMIT);
+        self.pause();
+        self.is_stepping = true;
+        match self.timeline.later_hops().first().copied() {
+            Some(hop) if hurry => self.seek(hop.position),
+            Some(hop) => self.show_way_to(hop),
+            None if self.has_no_more_hops() => {}
+            None => {
+                self.leave_waiting_lesson();
+                self.run(Goal::Hop, HOP_LIMIT);
+            }
         }
-        self.play();
-        if self.mode == Mode::Play {
-            self.mode = Mode::Hop;
-        }
+    }
+
+    /// Returns whether no hop follows this moment, unless the user acts.
+    pub(super) fn has_no_more_hops(&mut self) -> bool {
+        self.timeline.later_hops().is_empty() && !self.has_flights() && !self.goes_on()
     }
 
     pub(crate) fn hop_back(&mut self) {
-        self.start_stepping();
-        if self.lesson.tells_story() && self.step_moment(false) {
-            return;
-        }
+        self.is_stepping = true;
         let (number, here) = (self.timeline.hop_number(), self.timeline.cursor());
         let hop = self.timeline.hop();
         let exactly = hop.is_some_and(|hop| (hop.position, hop.at) == (here.position, here.at));
         self.seek_hop(if exactly { number.saturating_sub(1) } else { number });
     }
 
-    /// Goes to the next known milestone; after an action, to its first one. Returns false if there is none.
-    pub(crate) fn seek_next_milestone(&mut self) -> bool {
-        if let Some(action) = self.last_action {
-            self.seek(action);
-        }
-        let next = self.timeline.later_hops().iter().find(|hop| hop.milestone);
-        next.map(|hop| hop.position).inspect(|position| self.seek(*position)).is_some()
-    }
 
-    /// Goes back to the milestone before this moment, or to the beginning; in a lesson, by one hop.
-    pub(crate) fn step_back(&mut self) {
-        if self.lesson.is_active() {
-            return self.hop_back();
-        }
-        self.start_stepping();
-        let here = self.timeline.cursor();
-        let is_before =
-            |hop: &&Hop| hop.milestone && (hop.position, hop.at) < (here.position, here.at);
-        self.seek(self.timeline.hops().iter().rfind(is_before).map_or(0, |hop| hop.position));
-    }
 
     /// Goes to the hop with this number; 0 is the beginning.
     fn seek_hop(&mut self, number: usize) {
@@ -101,6 +76,7 @@ impl Playback {
 
     /// Goes to a position of this branch, exactly as it was when it was first reached.
     pub(crate) fn seek(&mut self, position: u64) {
+        self.file_moments();
         let history = self.timeline.history();
         let (start, end) = (history.start_position(), history.end_position());
         let position = position.clamp(start, end);
@@ -121,8 +97,9 @@ impl Playback {
 
     /// Goes to a position of this branch without any feedback.
     pub(crate) fn seek_silently(&mut self, position: u64) {
+        self.file_moments();
         self.timeline.seek(position);
-        self.reset_clock();
+        self.flights = None;
     }
 
     /// Goes to a time of this branch; runs there if it has not been reached yet.
@@ -147,24 +124,20 @@ impl Playback {
         }
     }
 
-    /// Goes to a place on the scrubber, 0 to 1.
+    /// Goes to a place on the timeline, 0 to 1.
     pub(crate) fn seek_fraction(&mut self, fraction: f64) {
         let fraction = if fraction.is_finite() { fraction.clamp(0.0, 1.0) } else { 0.0 };
-        if fraction >= 1.0 {
-            return self.seek(u64::MAX);
-        }
-        self.seek_hop((fraction * self.timeline.hops().len() as f64).round() as usize);
+        self.seek(Scale::of(&self.timeline).position(fraction));
     }
 
     /// Pauses, and shows the moment to which the cursor has jumped.
     pub(crate) fn after_seek(&mut self) {
         self.pause();
-        self.reset_clock();
-        self.feedback.clear();
-        match self.timeline.hop() {
-            Some(hop) if hop.position == self.timeline.world().position() => self.show_hop(hop),
-            Some(hop) => self.announce_hop(hop),
-            None => self.feedback.announce("The beginning.".to_owned()),
+        self.flights = None;
+        self.feedback.clear_pulses();
+        let here = self.timeline.world().position();
+        if let Some(hop) = self.timeline.hop().filter(|hop| hop.position == here) {
+            self.feedback.pulse(&self.timeline, hop);
         }
     }
 

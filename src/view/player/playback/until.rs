@@ -95,7 +95,7 @@ impl Playback {
         let awaited = self.awaited.take_if(|_| !matches!(self.mode, Mode::Run(_)))?;
         let seen = awaited.condition.describe_values(self.timeline.world(), &awaited.context);
         self.timeline.go_to(awaited.from);
-        self.reset_clock();
+        self.flights = None;
         if awaited.was_at_head {
             self.cut();
         }

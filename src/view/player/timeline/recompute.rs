@@ -52,7 +52,7 @@ impl Recompute {
             if !self.replay.forward(|world| destination.is_ahead_of(world)) {
                 return true;
             }
-            self.index.record(self.replay.cursor(), &timeline.filter, false);
+            self.index.record(self.replay.cursor(), &timeline.filter);
             self.index.forget_until(self.replay.known_from());
         }
         false
@@ -71,7 +71,7 @@ impl Timeline {
             return None;
         }
         let replay = self.history.replay(branch, is_before)?;
-        let index = self.branches.get(branch.0)?.index.restart(replay.cursor());
+        let index = self.branches.get(branch.0)?StepIndex::new(replay.cursor());
         Some(Recompute { replay, index, destination, filtered: self.filter_version })
     }
 

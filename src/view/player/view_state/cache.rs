@@ -7,7 +7,8 @@ use crate::view::LayoutHints;
 use crate::view::base::entity::Entity;
 use crate::view::base::traffic_class::Class;
 use crate::view::model::lesson::LessonView;
-use crate::view::model::{Caption, Diagram, Faults, Inspection, Stage, WireLine};
+use crate::view::model::{Caption, Diagram, Faults, Inspection, Stage, TimelineEvent, WireLine};
+use crate::view::player::playback::Standstill;
 
 /// The moment that a part of the picture shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,7 +74,9 @@ pub(super) struct Cache {
     pub(super) diagram: Cached<Arc<Diagram>>,
     pub(super) lesson: Cached<Option<Arc<LessonView>>>,
     pub(super) wire: Cached<Arc<Vec<WireLine>>>,
-    pub(super) caption: Cached<Caption>,
+    pub(super) details: Cached<Option<Caption>>,
+    pub(super) events: Cached<Arc<Vec<TimelineEvent>>>,
+    pub(super) standstill: Cached<Standstill>,
     pub(super) inspection: Cached<Option<Arc<Inspection>>>,
     /// The inspection at the previous hop, for "was → is": number of the hop and contents.
     pub(super) before: Option<(usize, Arc<Inspection>)>,

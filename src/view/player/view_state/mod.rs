@@ -15,13 +15,12 @@ use crate::view::diagram::lanes::Folds;
 use crate::view::diagram::{self, DiagramInput};
 use crate::view::events::filter::Appearance;
 use crate::view::events::related::Related;
-use crate::view::events::step_index::Hop;
 use crate::view::events::wire;
 use crate::view::inspect::{self, FEW_ROWS};
 use crate::view::layout::{Layout, Slots};
 use crate::view::model::lesson::LessonView;
 use crate::view::model::{
-    Caption, Diagram, Faults, Inspection, LayoutHints, LinkSliders, Motion, Stage, Status,
+    Caption, Diagram, Faults, Inspection, LayoutHints, LinkSliders, Motion, Pace, PlaybackView, Stage, Status,
     ViewModel, WireLine,
 };
 use crate::view::stage;
@@ -29,7 +28,8 @@ use crate::view::stage::ack_timers;
 use crate::view::stage::motion;
 use crate::world::Topology;
 
-use super::playback::Playback;
+use super::playback::{Mode, Playback, Standstill};
+use super::scale::Scale;
 use super::timeline::Timeline;
 use cache::{Cache, Cached, Key, Moment};
 
@@ -47,6 +47,8 @@ pub(super) struct ViewState {
     reduced_motion: bool,
     /// True while the page does not show the wire view, so that it need not be drawn.
     hides_wire: bool,
+    /// True if the exact sentence for the latest hop is shown.
+    details: bool,
     /// A counter of changes of the view.
     version: u64,
     /// The buckets and object stores that are shown as plain streams.
@@ -80,9 +82,6 @@ impl ViewState {
         self.reduced_motion
     }
 
-    pub(super) const fn slots(&self) -> &Slots {
-        &self.slots
-    }
 
     pub(super) fn select(&mut self, entity: Option<Entity>) {
         self.selection = entity;
@@ -104,6 +103,10 @@ impl ViewState {
 
     pub(super) const fn show_wire(&mut self, shown: bool) {
         self.hides_wire = !shown;
+    }
+
+    pub(super) const fn show_details(&mut self, shown: bool) {
+        self.details = shown;
     }
 
     /// Doubles the length of the inspector's long lists.
@@ -143,31 +146,24 @@ impl ViewState {
         self.slice = playback.clock_slice();
         let stage = self.stage(playback.timeline());
         let motion = self.motion(playback, &stage);
-        let (timeline, lesson) = (playback.timeline(), playback.lesson());
-        let exact = self.caption(timeline, playback.finished_action());
-        let details = lesson.shows_details().then(|| exact.clone());
-        let caption = match lesson.is_active() {
-            true => lesson.story(timeline).map(|story| story.caption.clone()).unwrap_or_default(),
-            false => exact,
-        };
-        let playing = playback.shows_highlights();
-        let highlights = lesson.is_active().then(|| playback.lesson_highlights()).flatten();
-        let over = !playing && timeline.at_head() && lesson.is_idle(timeline);
+        let timeline = playback.timeline();
+        let caption = caption(playback);
+        let details = self.details(playback);
         let world = timeline.world();
         ViewModel {
             motion,
             diagram: self.diagram(timeline),
             // The exact sentence is shown only where it differs from the story.
             details: details.filter(|exact| exact.text() != caption.text()),
+            shows_details: self.details,
             caption,
             wire: if self.hides_wire { Arc::default() } else { self.wire(timeline) },
             inspection: self.inspection(timeline),
             lesson: self.lesson_panel(playback),
-            highlights: highlights.map(|one| one.view(world.position(), playing, over)),
             sliders: self.sliders(timeline, &stage),
-            playback: playback.view(),
+            playback: self.playback_bar(playback),
             classes: self.cache.classes.get(self.sliced_key(timeline), || classes(timeline)),
-            inner: timeline.filter().inner(),
+            inner: timeline.filter().shows_inner(),
             faults: self.faults(timeline),
             selection: self.selection.clone(),
             hover: self.hover.clone(),
@@ -241,40 +237,41 @@ impl ViewState {
         })
     }
 
-    /// Returns the sentence for this moment. `action`: time rests after the effects of an action at that
-    /// position; then the last milestone since is told, or the last message that is not about replicas, and
-    /// not what followed from it.
-    fn caption(&mut self, timeline: &Timeline, action: Option<u64>) -> Caption {
-        let key = Key { hover: None, selection: None, hints: None, ..self.key(timeline) };
-        let hop = timeline.hop();
-        let world = timeline.world();
-        let effects = || {
-            let known = timeline.hops().iter().take(timeline.hop_number()).rev();
-            known.take_while(|hop| action.is_some_and(|at| hop.position > at))
-        };
-        let is_outer = |hop: &&Hop| hop.class.is_some_and(|class| !Class::INNER.contains(&class));
-        let milestone = effects().find(|hop| hop.milestone);
-        if let Some(effect) = milestone.or_else(|| effects().find(is_outer)) {
-            return caption::hop(Names::new(world), effect);
+    /// Returns the exact sentence for the latest hop, if it was asked for, or hops or Raft's messages were.
+    fn details(&mut self, playback: &Playback) -> Option<Caption> {
+        let timeline = playback.timeline();
+        if !self.details && !playback.is_stepping() && !timeline.filter().shows_inner() {
+            return None;
         }
-        self.cache.caption.get(key, || {
-            let names = Names::new(world);
-            match hop {
-                // An audience gets the plain story.
-                Some(hop) if hop.milestone && timeline.talk().is_some() => {
-                    let story = caption::story(names, &hop);
-                    story.map_or_else(|| caption::hop(names, &hop), |story| story.caption)
-                }
-                Some(hop) => caption::hop(names, &hop),
-                None => caption::beginning(names, timeline.talk().is_none()),
-            }
-        })
+        let key = Key { hover: None, selection: None, hints: None, ..self.key(timeline) };
+        let names = Names::new(timeline.world());
+        self.cache.details.get(key, || timeline.hop().map(|hop| caption::hop(names, &hop)))
+    }
+
+    fn playback_bar(&mut self, playback: &Playback) -> PlaybackView {
+        let (timeline, width) = (playback.timeline(), self.hints.width);
+        let key = Key { hover: None, selection: None, ..self.key(timeline) };
+        let (moments, seen) = (timeline.moments(), playback.seen_until());
+        let passed = moments.until(key.position).len();
+        // The marks change only from moment to moment.
+        let (position, end) = (passed as u64, moments.until(seen).len() as u64);
+        let of_events = Key { position, end, version: moments.version(), ..key.clone() };
+        let events = || Arc::new(Scale::of(timeline).events(passed, seen, width));
+        let events = self.cache.events.get(of_events, events);
+        if playback.mode() != Mode::Paused || playback.is_playing() {
+            return playback.view(events, Standstill::default());
+        }
+        let (now, end) = (Some(timeline.world().now()), timeline.history().end_position());
+        let key = Key { now, end, version: key.version + playback.lesson().version(), ..key };
+        playback.view(events, self.cache.standstill.get(key, || playback.standstill()))
     }
 
     fn motion(&self, playback: &mut Playback, stage: &Stage) -> Motion {
         let mut flights = playback.flights().to_vec();
-        if playback.lesson().tells_story() && !playback.shows_highlights() {
-            // While a lesson rests, frames still in flight don't belong to its story.
+        let is_over = playback.timeline().at_head() || playback.is_in_lesson();
+        let rests = is_over && !playback.is_playing() && !playback.is_stepping();
+        if rests && matches!(playback.pace(), Pace::Highlights { .. }) {
+            // Frames still in flight don't belong to the story that was told.
             flights.retain(|flight| flight.arrives == Time::MAX);
         }
         let (world, still) = (playback.timeline().world(), self.reduced_motion);
@@ -362,6 +359,19 @@ impl ViewState {
     fn sliders(&self, timeline: &Timeline, stage: &Stage) -> Option<Arc<LinkSliders>> {
         let Some(Entity::Link(a, b)) = self.selection else { return None };
         link_sliders::build(timeline.world(), stage, a, b).map(Arc::new)
+    }
+}
+
+/// Returns the story of the current moment. Before the first one, a lesson has words of its own.
+fn caption(playback: &Playback) -> Caption {
+    let timeline = playback.timeline();
+    match playback.current_moment().and_then(|moment| moment.story.as_ref()) {
+        Some(story) => story.caption.clone(),
+        None if playback.lesson().is_active() => Caption::default(),
+        None => {
+            let invites = timeline.talk().is_none() && !playback.is_playing();
+            caption::beginning(Names::new(timeline.world()), invites)
+        }
     }
 }
 

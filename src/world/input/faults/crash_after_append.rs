@@ -1,5 +1,5 @@
-//! A leader dies in the middle of a publish: it has appended the message and sent it to the others, but has
-//! not replied yet. It can be set in advance, because no user can click at that moment.
+//! A leader dies in the middle of a publish: it has appended the message and sent it to any followers, but
+//! has not replied yet. It can be set in advance, because no user can click at that moment.
 
 use crate::kernel::OneShotFault;
 use crate::world::input::apply::each;
@@ -10,8 +10,8 @@ use super::{CRASH, FaultKind, MenuEntry, MenuTarget, Target, one_shot};
 /// A leader dies after it appends its next message, before it replies.
 pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
     notes: &[
-        "The others get the message, but the app gets no ack. This happens once, with the next message",
-        "of a replicated stream that the server leads.",
+        "The message is stored or copied, but the app gets no ack. This happens once, with the next",
+        "message of a stream that the server leads.",
         LEADER,
         LEADER_2,
     ],

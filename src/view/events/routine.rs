@@ -1,0 +1,77 @@
+//! Routine: the events that happen all the time while applications run and nothing goes wrong. They never
+//! replace the result of the user's action in the caption.
+
+use crate::client::{self, Answer, Behaviour, KvAppEvent};
+use crate::kernel::{EventKind, ProcId, ProcState};
+use crate::server::{self, ConsumerNote, Removal, SourcingNote};
+use crate::world::{Event, Note, World};
+
+use super::kinds::went_wrong;
+
+/// Returns the applications that act again and again without being asked, such as a publisher.
+pub(crate) fn busy_apps(world: &World) -> impl Iterator<Item = ProcId> {
+    world.clients().filter_map(|(process, state, client)| {
+        let behaviour = client.program()?.behaviour();
+        let acts = match &**behaviour {
+            Behaviour::Publisher(_) => true,
+            Behaviour::Kv(_) => behaviour.kind() != "config",
+            Behaviour::Worker(_) | Behaviour::Subscriber(_) => false,
+        };
+        let runs = !matches!(client.activity()?, client::Activity::Off | client::Activity::Done);
+        (acts && runs && state == ProcState::Up).then_some(process)
+    })
+}
+
+/// Returns whether there is such an application.
+pub(crate) fn is_busy(world: &World) -> bool {
+    busy_apps(world).next().is_some()
+}
+
+/// Returns whether an event is of a kind that happens all the time.
+pub(crate) fn is_routine(world: &World, event: &Event) -> bool {
+    match &event.kind {
+        EventKind::Sent { .. } | EventKind::Arrived { .. } | EventKind::Timer(_) => true,
+        EventKind::Note(Note::Server(note)) => of_server(note),
+        EventKind::Note(Note::Client(note)) => of_client(world, event.place, note),
+        _ => false,
+    }
+}
+
+const fn of_server(note: &server::Note) -> bool {
+    use server::Note;
+    match note {
+        Note::Proposed { .. }
+        | Note::Appended { .. }
+        | Note::Committed { .. }
+        | Note::Stored { .. }
+        | Note::ApiHandled { .. }
+        | Note::Withheld { .. } => true,
+        Note::Removed { reason, .. } => !matches!(reason, Removal::Age),
+        Note::Sourcing { what, .. } => matches!(what, SourcingNote::Accepted { .. }),
+        Note::Consumer { what, .. } => matches!(
+            what,
+            ConsumerNote::Delivered(_)
+                | ConsumerNote::Acked { .. }
+                | ConsumerNote::InProgress { .. }
+                | ConsumerNote::PullWaits { .. }
+                | ConsumerNote::PullEnded { .. }
+                | ConsumerNote::Stalled { .. }
+        ),
+        _ => false,
+    }
+}
+
+fn of_client(world: &World, by: ProcId, note: &client::Note) -> bool {
+    use client::Note;
+    match note {
+        Note::OpEnded { op, outcome } => {
+            let record = world.client(by).and_then(|client| client.op(*op));
+            record.is_none_or(|record| record.own) && !went_wrong(outcome)
+        }
+        Note::OpStarted { .. } | Note::Received { .. } | Note::StillWorking { .. } => true,
+        Note::WorkStarted { task, .. } => task.deliveries <= 1,
+        Note::WorkEnded { answer, .. } => matches!(answer, Answer::Ack),
+        Note::KvAppEvent { event, .. } => matches!(event, KvAppEvent::Reloads),
+        _ => false,
+    }
+}

@@ -1,0 +1,290 @@
+//! What is still under way in a world. An action runs until nothing of that will end soon, and the page
+//! names the rest.
+
+use crate::client::{Activity, OpRecord, Program};
+use crate::kernel::{EventKind, ProcState, Span, Time};
+use crate::nats::api::AckPolicy;
+use crate::view::base::format::{count, list, time_left};
+use crate::view::base::names::Names;
+use crate::view::events::routine::{busy_apps, is_busy};
+use crate::view::query::causes::causes;
+use crate::view::query::flow::RECENT;
+use crate::view::query::stream_content::{get, last_seq};
+use crate::world::bucket::{BucketKind, Revision, SubjectKind};
+use crate::world::{ConsumerView, StreamView, World};
+
+/// The longest wait that counts as soon.
+pub(super) const SOON: Span = Span::secs(60);
+/// The number of messages by which a copy may always be behind while applications publish.
+const USUAL_LAG: u64 = 20;
+/// The number of a client's latest calls that are searched for one that has not ended.
+const RECENT_CALLS: usize = 20;
+
+/// The time at which something ends.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Due {
+    /// Soon: it is an effect of what the user did.
+    Soon,
+    /// At this time, which only comes when the user asks for it: they may want to act before.
+    At(Time),
+    /// Not until the user does something.
+    Blocked,
+}
+
+/// Something that is under way.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct UnderWay {
+    pub(super) due: Due,
+    /// A sentence about it, without a full stop.
+    what: String,
+}
+
+/// Returns everything that is under way, the earliest first.
+pub(super) fn under_way(world: &World) -> Vec<UnderWay> {
+    let mut found = Found { world, busy: is_busy(world), all: Vec::new() };
+    found.clients();
+    for stream in world.streams() {
+        found.replicas(&stream);
+        found.expiry(&stream);
+    }
+    found.sourcings();
+    for consumer in world.consumers().iter().filter(|consumer| !consumer.is_hidden()) {
+        found.consumer(consumer);
+    }
+    found.clusters();
+    found.all.sort_by_key(|one| one.due);
+    found.all
+}
+
+/// Returns whether anything happens if time passes.
+pub(super) fn goes_on(world: &World) -> bool {
+    is_busy(world) || under_way(world).first().is_some_and(|first| first.due != Due::Blocked)
+}
+
+/// Returns a line that tells the user what is under way, if anything is.
+pub(super) fn describe(world: &World) -> Option<String> {
+    let all = under_way(world);
+    let Some(first) = all.first() else {
+        let apps: Vec<String> = busy_apps(world).map(|app| world.name(app).to_owned()).collect();
+        let who = match apps.len() {
+            0 => return None,
+            1 => format!("{} is", list(&apps)),
+            2 => format!("{} are", list(&apps)),
+            many => format!("{many} apps are"),
+        };
+        return Some(format!("Paused while {who} at work. Press Play to go on."));
+    };
+    let what: Vec<&str> = all.iter().take(2).map(|one| one.what.as_str()).collect();
+    Some(match first.due {
+        Due::Blocked => format!("{}.", what.join(". ")),
+        _ => format!("Still under way: {}. Press Play to let the time pass.", what.join("; ")),
+    })
+}
+
+/// Returns whether messages are on their way because of an input since then, and not of a timer. One that is
+/// not shown can have effects that are.
+pub(super) fn is_spreading(world: &World, since: Time) -> bool {
+    let names = Names::new(world);
+    world.sim().in_flight().into_iter().any(|(sent, arrives)| {
+        let root = causes(names, sent).last().filter(|_| arrives < Time::MAX);
+        root.is_some_and(|root| root.at >= since && !matches!(root.kind, EventKind::Timer(_)))
+    })
+}
+
+/// Returns whether a link is faulty or a server frozen: then what is under way may never end.
+pub(super) fn is_obstructed(world: &World) -> bool {
+    world.servers().any(|(_, state, _)| state == ProcState::Paused)
+        || world.sim().links().any(|(_, link)| link.is_faulty())
+}
+
+/// Returns whether every mirror and source is up to date, or cannot be because of a fault.
+pub(super) fn are_sourcings_settled(world: &World) -> bool {
+    let mut found = Found { world, busy: false, all: Vec::new() };
+    found.sourcings();
+    is_obstructed(world) || found.all.iter().all(|one| one.due != Due::Soon)
+}
+
+/// The things under way that were found so far.
+struct Found<'a> {
+    world: &'a World,
+    /// True if applications run by themselves.
+    busy: bool,
+    all: Vec<UnderWay>,
+}
+
+impl Found<'_> {
+    fn add(&mut self, due: Due, what: String) {
+        self.all.push(UnderWay { due, what });
+    }
+
+    /// Returns the number of messages by which a copy may be behind without that being worth a word.
+    const fn usual_lag(&self) -> u64 {
+        if self.busy { USUAL_LAG } else { 0 }
+    }
+
+    fn clients(&mut self) {
+        let world = self.world;
+        let is_awaited = |op: &OpRecord| {
+            op.outcome.is_none() && !op.own && op.part_of.is_none() && !op.runs_until_cancelled()
+        };
+        for (process, state, client) in world.clients() {
+            let name = world.name(process);
+            if state != ProcState::Up {
+                if world.sim().will_start(process) {
+                    self.add(Due::Soon, format!("{name} is about to start again"));
+                }
+            } else if client.connection().connected_to().is_none() {
+                let near = |server| world.cluster_of(server) == world.cluster_of(process);
+                match world.servers().any(|(id, state, _)| near(id) && state == ProcState::Up) {
+                    true => self.add(Due::Soon, format!("{name} is looking for a server")),
+                    false => self.add(Due::Blocked, format!("{name} has no server to connect to")),
+                }
+            } else if client.ops().rev().take(RECENT_CALLS).any(|(_, op)| is_awaited(op)) {
+                self.add(Due::Soon, format!("{name} is waiting for an answer"));
+            } else if !self.busy {
+                match client.activity() {
+                    Some(Activity::Working { task, .. }) => {
+                        self.add(Due::Soon, format!("{name} is working on task {}", task.seq));
+                    }
+                    Some(Activity::Preparing { why }) => {
+                        self.add(Due::Soon, format!("{name} is not ready ({why})"));
+                    }
+                    _ => {}
+                }
+            }
+        }
+    }
+
+    fn replicas(&mut self, stream: &StreamView<'_>) {
+        let (Some(best), name) = (stream.best(), called(stream.name)) else { return };
+        let up = || stream.replicas.iter().filter(|replica| replica.state == ProcState::Up);
+        let (running, all) = (up().count(), stream.replicas.len());
+        if running * 2 <= all {
+            // A leader takes a while to notice that it is alone.
+            let leads = up().any(|replica| replica.is_leader);
+            let what = match all {
+                1 => format!("{name} is offline until its server is back"),
+                _ => format!("{name} waits for a majority of its servers"),
+            };
+            return self.add(if leads { Due::Soon } else { Due::Blocked }, what);
+        }
+        if stream.leader().is_none() {
+            return self.add(Due::Soon, format!("{name} is electing a leader"));
+        }
+        let assigned = self.world.server(best.server).and_then(|at| at.assignments().get(stream.name));
+        if let Some(assigned) = assigned
+            && (assigned.desired.is_some()
+                || assigned.consumers.values().any(|consumer| consumer.desired.is_some())
+                || running > assigned.peers.len())
+        {
+            let replicas = count(assigned.config.num_replicas.unsigned_abs(), "replica");
+            return self.add(Due::Soon, format!("{name} is moving to {replicas}"));
+        }
+        let enough = last_seq(best.stream).saturating_sub(self.usual_lag());
+        if let Some(behind) = up().find(|replica| last_seq(replica.stream) < enough) {
+            let server = self.world.short_name(behind.server);
+            self.add(Due::Soon, format!("{server} is catching up on {name}"));
+        } else if !self.busy && !stream.is_caught_up() {
+            self.add(Due::Soon, format!("the replicas of {name} are catching up"));
+        }
+    }
+
+    fn expiry(&mut self, stream: &StreamView<'_>) {
+        let Some(best) = stream.best().filter(|_| stream.leader().is_some()) else { return };
+        let (store, config) = (best.stream.store(), best.stream.config());
+        let with_ttl = store.ttls().next().and_then(|(_, seq)| get(best.stream, seq));
+        let first = store.iter_from(0).take(1).chain(with_ttl);
+        let first = first.filter_map(|one| Some((Revision::of(one).expires(config)?.0, one)));
+        let Some((at, message)) = first.min_by_key(|(at, _)| *at) else { return };
+        let what = match SubjectKind::of(&message.subject) {
+            Some(SubjectKind::Key { key, .. }) => format!("the key {key}"),
+            _ => format!("message {} of {}", message.seq, called(stream.name)),
+        };
+        let left = time_left(at.since(self.world.now()));
+        self.add(Due::At(at), format!("{what} expires in {left}"));
+    }
+
+    fn sourcings(&mut self) {
+        let world = self.world;
+        for one in world.sourcings() {
+            let (name, origin) = (called(one.stream), called(&one.sourcing.source().name));
+            let is_heard = one.silent_for(world).is_some_and(|silent| silent <= RECENT);
+            let source = one.origin_cluster.and_then(|at| world.stream(at, &one.sourcing.source().name));
+            if source.is_none_or(|source| source.leader().is_none()) {
+                self.add(Due::Blocked, format!("{name} cannot reach {origin}"));
+            } else if !is_heard || one.origin_server.is_none() {
+                self.add(Due::Soon, format!("{name} is trying to reach {origin}"));
+            } else if one.behind > self.usual_lag() {
+                let behind = count(one.behind, "message");
+                self.add(Due::Soon, format!("{name} is {behind} behind {origin}"));
+            }
+        }
+    }
+
+    fn consumer(&mut self, consumer: &ConsumerView<'_>) {
+        let (world, name) = (self.world, consumer.name);
+        let Some(config) = consumer.config() else { return };
+        if consumer.leader().is_none() {
+            let up = consumer.replicas.iter().filter(|replica| replica.state == ProcState::Up);
+            if up.count() * 2 > consumer.replicas.len() {
+                self.add(Due::Soon, format!("the consumer {name} is electing a leader"));
+            }
+            return;
+        }
+        if let Some(until) = config.pause_until.as_ref().map(|until| until.at())
+            && until > world.now()
+        {
+            let left = time_left(until.since(world.now()));
+            self.add(Due::At(until), format!("the consumer {name} is paused for {left}"));
+        }
+        // The consumer of a mirror or source gets reports, not acks.
+        if config.ack_policy == AckPolicy::FlowControl {
+            return;
+        }
+        let running = || world.clients().filter(|(_, state, _)| *state == ProcState::Up);
+        let held = running().filter_map(|(.., client)| client.program());
+        let mut held: Vec<_> = held.flat_map(Program::held_tasks).collect();
+        held.retain(|task| task.stream == *consumer.stream && task.consumer == *name);
+        let mut pending = consumer.pending();
+        pending.retain(|pending| held.iter().all(|task| task.seq != pending.sseq));
+        let Some(first) = pending.iter().min_by_key(|one| (one.queued, one.deadline)) else {
+            return;
+        };
+        let what = format!("message {} of {}", first.sseq, called(consumer.stream));
+        let Some(at) = first.deadline.filter(|_| !first.queued) else {
+            let what = format!("The consumer {name} has no one to take {what} again");
+            return self.all.extend(first.queued.then_some(UnderWay { due: Due::Blocked, what }));
+        };
+        // The ack wait must not pass while the user decides on an answer.
+        let by_hand = running().any(|(.., client)| !client.unanswered().is_empty());
+        let left = at.since(world.now());
+        let due = if by_hand || left >= SOON { Due::At(at) } else { Due::Soon };
+        self.add(due, format!("the ack wait for {what} ends in {}", time_left(left)));
+    }
+
+    fn clusters(&mut self) {
+        let world = self.world;
+        for (n, cluster) in world.topology().clusters.iter().enumerate() {
+            let own = world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(n));
+            let up: Vec<_> = own.filter(|(_, state, _)| *state == ProcState::Up).collect();
+            let are_apart = up.iter().any(|(one, ..)| {
+                let mut others = up.iter().filter(|(other, ..)| other != one);
+                others.any(|(.., server)| !server.router().peers().any(|route| route == *one))
+            });
+            let is_led = up.iter().any(|(.., server)| server.meta().is_none_or(|meta| meta.is_leader()));
+            if are_apart && is_obstructed(world) {
+                let what = format!("The servers of {} cannot all reach each other", cluster.name);
+                self.add(Due::Blocked, what);
+            } else if are_apart {
+                self.add(Due::Soon, format!("the servers of {} are connecting", cluster.name));
+            } else if !is_led && up.len() * 2 > cluster.servers.len() {
+                self.add(Due::Soon, format!("{} is electing a meta leader", cluster.name));
+            }
+        }
+    }
+}
+
+/// Returns the name of a stream; that of its bucket or object store, if it is one.
+fn called(stream: &str) -> &str {
+    BucketKind::of_name(stream).map_or(stream, BucketKind::name)
+}
