@@ -56,6 +56,8 @@ pub trait Host<Frame, Timer, Note> {
     fn cancel_timer(&mut self, id: TimerId);
     /// See [`Context::exit`].
     fn exit(&mut self);
+    /// See [`Context::crash_if_set`].
+    fn crash_if_set(&mut self) -> bool;
     /// See [`Context::exit_and_start_again`].
     fn exit_and_start_again(&mut self, after: Span);
 }
@@ -100,6 +102,9 @@ where
     }
     fn exit(&mut self) {
         self.exit();
+    }
+    fn crash_if_set(&mut self) -> bool {
+        self.crash_if_set()
     }
     fn exit_and_start_again(&mut self, after: Span) {
         self.exit_and_start_again(after);

@@ -75,5 +75,9 @@ impl Host<Frame, Timer, Note> for TestHost {
 
     fn exit(&mut self) {}
 
+    fn crash_if_set(&mut self) -> bool {
+        false
+    }
+
     fn exit_and_start_again(&mut self, _: Span) {}
 }

@@ -31,7 +31,8 @@ const CLOCKS: [(&str, &str, Pace); 4] = [
 #[component]
 pub(crate) fn PlaybackBar() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let flag = move |of: fn(&PlaybackView) -> bool| Memo::new(move |_| of(&player.model.read().playback));
+    let flag =
+        move |of: fn(&PlaybackView) -> bool| Memo::new(move |_| of(&player.model.read().playback));
     let (playing, at_rest) = (flag(|bar| bar.playing), flag(|bar| bar.at_rest));
     let can_play = flag(|bar| {
         !bar.at_rest || !bar.events.is_empty() || matches!(bar.pace, Pace::Clock { .. })
@@ -112,7 +113,8 @@ fn Speed() -> impl IntoView {
     };
     let choose = move |event| {
         let chosen = event_target_value(&event);
-        if let Some((.., pace)) = SPEEDS.iter().chain(&CLOCKS).find(|(value, ..)| *value == chosen) {
+        if let Some((.., pace)) = SPEEDS.iter().chain(&CLOCKS).find(|(value, ..)| *value == chosen)
+        {
             player.dispatch(PlayerCommand::SetPace(*pace));
         }
     };

@@ -120,7 +120,8 @@ fn details(player: PlayerHandle) -> impl IntoView {
             status.digest
         )
     });
-    let toggle = move |event| player.dispatch(PlayerCommand::ShowDetails(event_target_checked(&event)));
+    let toggle =
+        move |event| player.dispatch(PlayerCommand::ShowDetails(event_target_checked(&event)));
     view! {
         <label class="check">
             <input type="checkbox" prop:checked=shown on:change=toggle/>

@@ -10,8 +10,6 @@ pub(crate) fn ease(progress: f64) -> f64 {
 mod tests {
     use super::*;
 
-
-
     #[test]
     fn easing_goes_from_start_to_end_without_turning_back() {
         assert_eq!((ease(0.0), ease(1.0)), (0.0, 1.0));

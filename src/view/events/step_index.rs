@@ -37,7 +37,8 @@ impl Hop {
 
     /// Returns the latest step of a world, which began with this event and shows nothing.
     pub fn hidden(world: &World, first: EventId) -> Self {
-        let (position, at, end) = (world.position(), world.now(), EventId(world.sim().trace().len()));
+        let (position, at, end) =
+            (world.position(), world.now(), EventId(world.sim().trace().len()));
         Self { position, at, first, end, class: None, input: false, fault: false }
     }
 }
@@ -106,7 +107,6 @@ impl StepIndex {
         self.index_events(world, filter, world.position(), before, now)
     }
 
-
     /// Rebuilds the remembered stretch with another filter. The index is that of the current branch.
     pub fn refilter(&mut self, history: &History, filter: &Filter) {
         // The last few positions may lie beyond the last keyframe.
@@ -150,7 +150,6 @@ impl StepIndex {
             self.hops.retain(|hop| hop.position > self.start || hop.is_lasting());
         }
     }
-
 
     /// Makes a stretch that was recorded again the remembered one.
     pub fn restore(&mut self, stretch: Self) {

@@ -160,7 +160,8 @@ impl Lookahead {
             playback.discard_after(self.from);
             return Outcome::Nothing;
         }
-        if let Some(end) = self.settled.or(self.calm).filter(|_| self.has_looked_enough && !is_routine)
+        if let Some(end) =
+            self.settled.or(self.calm).filter(|_| self.has_looked_enough && !is_routine)
         {
             playback.rest_at(end);
         }
@@ -212,7 +213,9 @@ impl Lookahead {
         }
         self.has_looked_enough = now > self.limit
             || match awaits_effects {
-                true => self.settled.is_some() && (self.until == Until::Next || now >= self.horizon),
+                true => {
+                    self.settled.is_some() && (self.until == Until::Next || now >= self.horizon)
+                }
                 false => self.busy && self.has_routine && now >= self.horizon,
             };
         self.has_looked_enough
@@ -257,7 +260,10 @@ impl Lookahead {
 const fn is_fault(input: &Input) -> bool {
     !matches!(
         input,
-        Input::Call { .. } | Input::AddClient(_) | Input::SetBehaviour { .. } | Input::SetKnob { .. }
+        Input::Call { .. }
+            | Input::AddClient(_)
+            | Input::SetBehaviour { .. }
+            | Input::SetKnob { .. }
     )
 }
 

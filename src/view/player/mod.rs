@@ -237,7 +237,8 @@ impl Player {
         }
         // The user may want to do something to a worker before it is done.
         if let Some(Entity::App(app)) = entity
-            && let Some(Activity::Working { .. }) = self.world().client(app).and_then(Client::activity)
+            && let Some(Activity::Working { .. }) =
+                self.world().client(app).and_then(Client::activity)
             && self.playback.shows_highlights()
             && !self.playback.is_in_lesson()
         {

@@ -97,7 +97,8 @@ impl Player {
             return false;
         }
         self.dispatch_lesson(LessonCommand::Next);
-        let first = self.playback.timeline().moments().part_after(self.playback.lesson().step_start());
+        let first =
+            self.playback.timeline().moments().part_after(self.playback.lesson().step_start());
         if let Some(first) = first.filter(|first| first.to.position <= self.world().position()) {
             self.show_part(first);
         }

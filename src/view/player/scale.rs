@@ -58,7 +58,8 @@ impl<'a> Scale<'a> {
         }
         let n = self.moments.partition_point(|moment| moment.cursor.position <= position);
         let ((before, left), (after, right)) = (self.stop(n), self.stop(n + 1));
-        let part = position.saturating_sub(before) as f64 / after.saturating_sub(before).max(1) as f64;
+        let part =
+            position.saturating_sub(before) as f64 / after.saturating_sub(before).max(1) as f64;
         left + (right - left) * part
     }
 
@@ -69,7 +70,9 @@ impl<'a> Scale<'a> {
         match (place - left, right - place) {
             (behind, ahead) if behind <= SNAP && behind < ahead => before,
             (_, ahead) if ahead <= SNAP => after,
-            (behind, _) => before + (after.saturating_sub(before) as f64 * behind / (right - left)) as u64,
+            (behind, _) => {
+                before + (after.saturating_sub(before) as f64 * behind / (right - left)) as u64
+            }
         }
     }
 
@@ -93,10 +96,12 @@ impl<'a> Scale<'a> {
         for index in marked {
             let (moment, (position, place)) = (&self.moments[index], self.stop(index + 1));
             let story = moment.story.as_ref().filter(|_| position <= seen);
-            let half = (moment.label().chars().count() as f64 * LETTER + GAP) / 2.0 / width.max(1.0);
+            let half =
+                (moment.label().chars().count() as f64 * LETTER + GAP) / 2.0 / width.max(1.0);
             // A label at an end stays above the timeline.
             let middle = place.min(1.0 - half).max(half);
-            let fits = story.is_some() && taken.iter().all(|(at, other)| (at - middle).abs() >= half + other);
+            let fits = story.is_some()
+                && taken.iter().all(|(at, other)| (at - middle).abs() >= half + other);
             if fits {
                 taken.push((middle, half));
             }
@@ -128,7 +133,8 @@ mod tests {
     use crate::view::player::highlights::Cursor;
 
     fn moments(count: u64) -> Vec<Moment> {
-        let story = Story { caption: Caption::default(), weight: 50, label: "n2 crashes".to_owned() };
+        let story =
+            Story { caption: Caption::default(), weight: 50, label: "n2 crashes".to_owned() };
         let at = |n| Moment::silent(Cursor { position: n * 100, at: Time(0) }, Time(0));
         (1..=count).map(|n| Moment { story: Some(story.clone()), ..at(n) }).collect()
     }
@@ -153,7 +159,8 @@ mod tests {
             let events = scale.events(17, u64::MAX, width);
             assert!(events.len() <= MOST_MARKS + LATEST);
             assert!(events.iter().any(|event| event.now && event.label.is_some()));
-            let labels: Vec<f64> = events.iter().filter_map(|event| Some(event.label.as_ref()?.1)).collect();
+            let labels: Vec<f64> =
+                events.iter().filter_map(|event| Some(event.label.as_ref()?.1)).collect();
             assert!(labels.len() >= least, "{labels:?}");
             assert!(labels.windows(2).all(|pair| (pair[1] - pair[0]) * width >= 10.0 * LETTER));
         }

@@ -151,7 +151,6 @@ impl Timeline {
         &self.branches[self.branch().0].moments
     }
 
-
     /// Returns the branch of the talk, if there is one.
     pub(super) const fn talk(&self) -> Option<BranchId> {
         self.talk
@@ -263,7 +262,6 @@ impl Timeline {
         }
         changed
     }
-
 
     pub(super) fn moments_mut(&mut self) -> &mut Moments {
         &mut self.state_mut().moments

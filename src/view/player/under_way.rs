@@ -171,7 +171,8 @@ impl Found<'_> {
         if stream.leader().is_none() {
             return self.add(Due::Soon, format!("{name} is electing a leader"));
         }
-        let assigned = self.world.server(best.server).and_then(|at| at.assignments().get(stream.name));
+        let assigned =
+            self.world.server(best.server).and_then(|at| at.assignments().get(stream.name));
         if let Some(assigned) = assigned
             && (assigned.desired.is_some()
                 || assigned.consumers.values().any(|consumer| consumer.desired.is_some())
@@ -209,7 +210,8 @@ impl Found<'_> {
         for one in world.sourcings() {
             let (name, origin) = (called(one.stream), called(&one.sourcing.source().name));
             let is_heard = one.silent_for(world).is_some_and(|silent| silent <= RECENT);
-            let source = one.origin_cluster.and_then(|at| world.stream(at, &one.sourcing.source().name));
+            let source =
+                one.origin_cluster.and_then(|at| world.stream(at, &one.sourcing.source().name));
             if source.is_none_or(|source| source.leader().is_none()) {
                 self.add(Due::Blocked, format!("{name} cannot reach {origin}"));
             } else if !is_heard || one.origin_server.is_none() {
@@ -271,7 +273,8 @@ impl Found<'_> {
                 let mut others = up.iter().filter(|(other, ..)| other != one);
                 others.any(|(.., server)| !server.router().peers().any(|route| route == *one))
             });
-            let is_led = up.iter().any(|(.., server)| server.meta().is_none_or(|meta| meta.is_leader()));
+            let is_led =
+                up.iter().any(|(.., server)| server.meta().is_none_or(|meta| meta.is_leader()));
             if are_apart && is_obstructed(world) {
                 let what = format!("The servers of {} cannot all reach each other", cluster.name);
                 self.add(Due::Blocked, what);

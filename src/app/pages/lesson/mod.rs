@@ -71,5 +71,6 @@ const fn tab_for(needed: NeededPanels, is_talk: bool) -> Option<DrawerTab> {
 /// Returns whether the lesson has shown all its moments, and the user is not trying something out.
 fn is_at_rest(model: &ViewModel) -> bool {
     model.lesson.as_ref().is_some_and(|view| !view.is_free)
-        && model.playback.ends_part && !model.playback.playing
+        && model.playback.ends_part
+        && !model.playback.playing
 }

@@ -126,7 +126,6 @@ impl PlayerHandle {
         self.state.with_value(|state| state.player.suggested_conditions())
     }
 
-
     /// Returns the text of a link to the current moment.
     pub(crate) fn share_link(self) -> String {
         self.state.with_value(|state| state.player.link(state.scene.clone())).encode()

@@ -33,7 +33,8 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         }
         Note::OpEnded { op, outcome } => {
             let app_call = AppCall::by(cx, by, *op)?;
-            call_result::ended(cx, app_call, outcome).or_else(|| call_result::other(app_call, outcome))
+            call_result::ended(cx, app_call, outcome)
+                .or_else(|| call_result::other(app_call, outcome))
         }
         Note::Retried { op, .. } => {
             let Call::JsPublish { message, .. } = &*AppCall::by(cx, by, *op)?.op.call else {

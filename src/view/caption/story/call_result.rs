@@ -83,7 +83,9 @@ pub(super) fn other<'a>(app_call: AppCall<'a>, outcome: &Outcome) -> Option<Temp
     match (outcome, &*op.call) {
         (Outcome::Sent { .. }, _) => None,
         _ if op.own || op.part_of.is_some() => None,
-        (_, Call::Subscribe { subject, .. }) if subject.starts_with(TRACES) => template(80, "trace", &[]),
+        (_, Call::Subscribe { subject, .. }) if subject.starts_with(TRACES) => {
+            template(80, "trace", &[])
+        }
         _ => template(10, "answer", &[]),
     }
 }

@@ -73,8 +73,9 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             warning(60, "an ack gets lost|The next ack for {} will get lost", &[me])
         }
         EventKind::OneShotSet { .. } => template(60, "fault set", &[]),
-        EventKind::LinkChanged { .. }
-        | EventKind::Input(NodeInput::Condition(_)) => template(60, "changed", &[]),
+        EventKind::LinkChanged { .. } | EventKind::Input(NodeInput::Condition(_)) => {
+            template(60, "changed", &[])
+        }
         _ => None,
     }
 }
@@ -86,7 +87,9 @@ fn is_shut_down(cx: &Context<'_>) -> bool {
         event.place == place && matches!(event.kind, EventKind::Input(NodeInput::Stop))
     };
     let last = || {
-        cx.earlier(|event| is_stop(event) || event.place == place && matches!(event.kind, EventKind::Started))
+        cx.earlier(|event| {
+            is_stop(event) || event.place == place && matches!(event.kind, EventKind::Started)
+        })
     };
     // A crash that is injected meanwhile has no cause.
     cx.event.cause.is_some() && (cx.step.events().any(is_stop) || last().is_some_and(is_stop))

@@ -39,7 +39,8 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         }
         Note::MembersChanged { group, members } => {
             let stream = stream_of(cx, group).filter(|stream| leads(cx, stream))?;
-            let words = [cx.stream(stream), Word::Spelled(members.len() as u64), Word::All(members)];
+            let words =
+                [cx.stream(stream), Word::Spelled(members.len() as u64), Word::All(members)];
             match members.len() {
                 1 => template(79, "replicas|{} has only {} replica now, on {}", &words),
                 _ => template(79, "replicas|{} has {} replicas now, on {}", &words),

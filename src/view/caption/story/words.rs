@@ -132,7 +132,9 @@ impl Word<'_> {
                 let described = info.description.iter().filter(|text| !text.is_empty());
                 let names = info.headers.keys().chain(info.metadata.keys());
                 let names = names.map(|name| short(name, VALUE));
-                list(&described.map(|_| "a description".to_owned()).chain(names).collect::<Vec<_>>())
+                list(
+                    &described.map(|_| "a description".to_owned()).chain(names).collect::<Vec<_>>(),
+                )
             }
             Self::Said(text) => (*text).to_owned(),
             Self::Number(number) => number.to_string(),

@@ -72,8 +72,6 @@ impl LessonRunner {
         self.active.is_some()
     }
 
-
-
     pub(super) fn playthrough(&self) -> Option<&Playthrough> {
         self.active.as_ref().map(|active| &active.play)
     }
@@ -159,7 +157,6 @@ impl LessonRunner {
         !matches!(self.wait_reason(timeline), None | Some(WaitReason::Engine | WaitReason::Goal(_)))
     }
 
-
     /// Returns the time at which to poll the lesson even if nothing happens before.
     pub(super) fn wakes_at(&self, timeline: &Timeline) -> Option<Time> {
         self.playthrough().filter(|_| self.is_on_branch(timeline))?.wakes_at()
@@ -182,8 +179,6 @@ impl LessonRunner {
         events.any(|event| about.iter().any(|query| query.matches(world, event)))
     }
 
-
-
     /// Returns the lesson panel.
     pub(super) fn view(&self, timeline: &Timeline) -> Option<Arc<LessonView>> {
         let active = self.active.as_ref()?;
@@ -201,7 +196,6 @@ impl LessonRunner {
 
 /// The learner's actions.
 impl LessonRunner {
-
     /// Removes the remarks of the panel on what happened last: that a try has failed, or that the world has
     /// changed.
     pub(super) fn clear_remarks(&mut self) {

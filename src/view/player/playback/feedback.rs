@@ -62,17 +62,14 @@ impl Feedback {
         &self.announcement
     }
 
-
     /// Returns whether something changes as screen time passes. With reduced motion, pulses stand `still`.
     pub(crate) fn is_active(&self, still: bool) -> bool {
         (!still && !self.pulses.is_empty()) || self.to_announce.is_some()
     }
 
-
     pub(super) fn clear_pulses(&mut self) {
         self.pulses.clear();
     }
-
 
     /// Lets screen time pass.
     pub(super) fn pass(&mut self, ms: f64) {

@@ -186,9 +186,7 @@ impl Playback {
         let part = next.and_then(|next| known.part_at(next));
         match next.zip(part) {
             // A lesson goes on only at the end of a part.
-            Some((next, part))
-                if self.is_in_lesson() && known.ends_part(next) =>
-            {
+            Some((next, part)) if self.is_in_lesson() && known.ends_part(next) => {
                 self.seek(part.to.position);
             }
             Some((next, _)) => self.seek(next),

@@ -130,7 +130,8 @@ impl Playback {
     /// Plays the lesson ahead for this many engine steps. Returns whether there is more to do.
     pub(crate) fn prepare_lesson(&mut self, steps: u32) -> bool {
         let was_running = self.lesson.is_trial_running();
-        let more = self.mode != Mode::Lookahead && self.lesson.prepare(steps, self.timeline.filter());
+        let more =
+            self.mode != Mode::Lookahead && self.lesson.prepare(steps, self.timeline.filter());
         if was_running && !self.lesson.is_trial_running() {
             self.avoid_wrong_question();
         }

@@ -336,8 +336,6 @@ impl Playback {
         self.flights = None;
     }
 
-
-
     /// Announces the caption if it has changed; while the user goes from hop to hop, the exact sentence.
     pub(super) fn announce_caption(&mut self) {
         let hop = self.timeline.hop().filter(|_| self.is_stepping);

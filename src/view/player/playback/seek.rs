@@ -1,14 +1,14 @@
 //! Jumps of the cursor: to hops, positions and times, to other branches, and back by undo.
 
 use crate::kernel::{BranchId, EventId, LoggedInput, Span, Time};
-use crate::view::player::scale::Scale;
 use crate::view::player::highlights::Cursor;
 use crate::view::player::lesson_runner::ActiveLesson;
+use crate::view::player::scale::Scale;
 use crate::view::player::timeline::Destination;
 use crate::world::Input;
 
-use super::run::Goal;
 use super::Playback;
+use super::run::Goal;
 
 /// The longest virtual time a hop looks ahead.
 const HOP_LIMIT: Span = Span::secs(90);
@@ -65,8 +65,6 @@ impl Playback {
         let exactly = hop.is_some_and(|hop| (hop.position, hop.at) == (here.position, here.at));
         self.seek_hop(if exactly { number.saturating_sub(1) } else { number });
     }
-
-
 
     /// Goes to the hop with this number; 0 is the beginning.
     fn seek_hop(&mut self, number: usize) {

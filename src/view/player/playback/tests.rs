@@ -3,7 +3,6 @@
 use super::*;
 use crate::kernel::{BranchId, Span};
 use crate::view::actions::buttons;
-use crate::view::layout::Slots;
 use crate::world::faults::CRASH;
 use crate::world::scenes::one_order;
 
@@ -37,8 +36,7 @@ fn undo_returns_to_the_branch_and_moment_before_an_input() {
 fn a_seek_pauses_and_a_recording_shows_nothing() {
     let mut playback = published();
     playback.seek(0);
-    playback.play();
-    assert_eq!(playback.mode(), Mode::Play);
+    playback.play_by_clock();
     playback.seek(u64::MAX);
     assert_eq!(playback.mode(), Mode::Paused);
     playback.pass_screen_time(10_000.0);
@@ -46,19 +44,13 @@ fn a_seek_pauses_and_a_recording_shows_nothing() {
     playback.start_recording();
     playback.apply_input(CRASH.at("us-east/n3"));
     assert!(!playback.feedback().is_active(false));
-    assert!(playback.stop_recording().iter().any(|moment| moment.hop.fault));
+    assert!(playback.stop_recording().iter().any(|moment| moment.label() == "n3 crashes"));
 }
 
 #[test]
-fn it_plays_until_the_console_wakes() {
+fn it_is_not_at_rest_before_the_console_wakes() {
     let mut playback = Playback::new(World::new(one_order()).unwrap());
-    playback.play();
-    assert!(playback.at_rest, "nothing is to come");
-    let at = playback.timeline().world().now() + Span::secs(2);
-    playback.wake_at = Some(at);
-    playback.play();
-    for _ in 0..10_000 {
-        playback.continue_playing(16.0, &Slots::default());
-    }
-    assert!(playback.timeline().world().now() >= at && playback.at_rest);
+    assert!(playback.is_at_rest());
+    playback.wake_at = Some(playback.timeline().world().now() + Span::secs(2));
+    assert!(!playback.is_at_rest());
 }

@@ -41,7 +41,11 @@ impl Playback {
             playing: self.is_playing(),
             can_skip: shown.is_some() && !self.keeps_playing && !self.is_stepping,
             passing: shown.and_then(|shown| shown.target().passing).map(brief),
-            busy: if let Mode::Run(run) = self.mode { Some(run.progress(world)) } else { self.jump_progress() },
+            busy: if let Mode::Run(run) = self.mode {
+                Some(run.progress(world))
+            } else {
+                self.jump_progress()
+            },
             clock,
             clock_rest,
             now: world.now(),
@@ -89,11 +93,13 @@ impl Playback {
     fn is_command_of_talk(&self) -> bool {
         let (inputs, world) = (self.timeline.inputs(), self.timeline.world());
         let applied = inputs.partition_point(|logged| logged.position < world.position());
-        let Some(Input::Call { client, .. }) = inputs[..applied].last().map(|last| &last.input) else {
+        let Some(Input::Call { client, .. }) = inputs[..applied].last().map(|last| &last.input)
+        else {
             return false;
         };
         let mut specs = world.topology().clients.iter();
-        self.timeline.is_on_talk() && specs.any(|spec| spec.name == *client && spec.role == Role::Console)
+        self.timeline.is_on_talk()
+            && specs.any(|spec| spec.name == *client && spec.role == Role::Console)
     }
 }
 
@@ -102,7 +108,9 @@ fn branches(timeline: &Timeline) -> Vec<BranchInfo> {
     branches
         .map(|(n, branch)| {
             let first = branch.parent.and_then(|(_, position)| {
-                branch.inputs.get(branch.inputs.partition_point(|logged| logged.position < position))
+                branch
+                    .inputs
+                    .get(branch.inputs.partition_point(|logged| logged.position < position))
             });
             BranchInfo {
                 id: BranchId(n),

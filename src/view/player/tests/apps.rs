@@ -25,6 +25,12 @@ fn play_until(player: &mut Player, wanted: impl Fn(&ViewModel) -> bool) -> ViewM
     panic!("it never came: {}", player.view_model().caption.text());
 }
 
+/// Returns the first picture after an action.
+fn first_picture(player: &mut Player) -> ViewModel {
+    player.finish_pending_work();
+    player.view_model()
+}
+
 fn knobs(player: &mut Player) -> KnobPanel {
     player.view_model().inspection.unwrap().knobs.clone().unwrap()
 }
@@ -56,9 +62,9 @@ fn a_killed_worker_shows_what_it_had_in_hand() {
     let mut player = player("work-queue");
     play_until(&mut player, |model| pill(model, "worker-1").work.is_some());
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at("worker-1")));
-    let model = player.view_model();
+    let model = first_picture(&mut player);
     let said = model.caption.text();
-    assert!(said.contains("crashes while it works on sequence 1 of TASKS"), "{said}");
+    assert!(said.contains("crashes while it works on task 1"), "{said}");
     let worker = pill(&model, "worker-1");
     assert_eq!(worker.does.as_ref().unwrap().text, "crashed on 1");
     assert!(worker.a11y.contains("crashed while working on 1"), "{}", worker.a11y);
@@ -76,9 +82,9 @@ fn a_removed_app_is_off_the_stage_and_its_work_goes_to_the_others() {
     let lanes = player.view_model().diagram.lanes.len();
     player
         .dispatch(PlayerCommand::ApplyInput(Input::RemoveClient { client: "worker-1".to_owned() }));
-    let model = player.view_model();
+    let model = first_picture(&mut player);
     let said = model.caption.text();
-    assert_eq!(said, "worker-1 leaves. It closes its connection and does not come back.");
+    assert_eq!(said, "worker-1 leaves.");
     assert!(model.stage.apps.iter().all(|app| !app.a11y.contains("worker-1")));
     assert_eq!(model.diagram.lanes.len(), lanes, "what it did is still told");
     play_until(&mut player, |model| {

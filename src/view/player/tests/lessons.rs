@@ -129,8 +129,9 @@ fn without_motion_a_lesson_is_at_its_next_stop_at_once() {
 fn what_happened_is_told_in_few_moments_and_can_be_seen_again() {
     let mut player = player();
     player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(1, Some(0))));
-    let highlights = player.view_model().highlights.unwrap();
-    assert!(highlights.playing && (1..=5).contains(&highlights.moments.len()), "{highlights:#?}");
+    let bar = player.view_model().playback;
+    assert!(bar.playing && (1..=5).contains(&bar.events.len()), "{bar:#?}");
+    assert!(bar.events.last().unwrap().label.is_none(), "the end is not given away");
     assert_eq!(messages(&player), 0, "it is shown from its beginning");
     assert_eq!(panel(&mut player).next, NextStep::Engine);
     while player.tick(16.0) {}
@@ -139,7 +140,7 @@ fn what_happened_is_told_in_few_moments_and_can_be_seen_again() {
     assert!(caption.len() > 10, "the last moment stays: {caption:?}");
     // Back and forth, from moment to moment; the text stays.
     let items = panel(&mut player).items.len();
-    player.dispatch(PlayerCommand::HopBack);
+    player.dispatch(PlayerCommand::StepBack);
     assert_ne!(player.world().digest(), end);
     assert_eq!(panel(&mut player).items.len(), items);
     player.dispatch(PlayerCommand::Toggle);
@@ -285,7 +286,7 @@ fn a_link_from_anywhere_in_a_lesson_leads_there() {
         ask(&mut player, command);
     }
     // The same in the middle of the highlights.
-    player.dispatch(PlayerCommand::HopBack);
+    player.dispatch(PlayerCommand::StepBack);
     let link = shared(&player);
     let mut again = opened(&link);
     assert!(
@@ -325,7 +326,7 @@ fn a_step_opens_without_the_end_of_the_step_before() {
     ask(&mut player, LessonCommand::Next);
     let open = player.view_model();
     assert_eq!(open.caption.text(), "");
-    assert!(open.highlights.is_none_or(|highlights| highlights.moments.is_empty()));
+    assert!(open.playback.ends_part);
     assert!(!panel(&mut player).has_tried);
     player.enter("nats stream ls");
     while player.tick(16.0) {}
@@ -377,8 +378,7 @@ fn what_a_command_has_led_to_stays_told() {
         let model = player.view_model();
         let told = model.caption.text();
         assert!(told.contains("nowhere"), "{since} s after the crash: {told}");
-        let highlights = model.highlights.unwrap();
-        assert!(!highlights.moments.is_empty(), "its moments stay on the timeline");
+        assert!(!model.playback.events.is_empty(), "its moments stay on the timeline");
     }
 }
 
@@ -389,8 +389,8 @@ fn the_first_moment_of_a_film_keeps_the_others_in_view() {
     ask(&mut player, LessonCommand::Next);
     ask(&mut player, LessonCommand::DoIt);
     let labels = |player: &mut Player| -> Vec<(String, u64)> {
-        let highlights = player.view_model().highlights.unwrap();
-        highlights.moments.iter().map(|moment| (moment.label.clone(), moment.position)).collect()
+        let events = player.view_model().playback.events;
+        events.iter().map(|event| (event.caption.clone().unwrap(), event.position)).collect()
     };
     let all = labels(&mut player);
     assert!(all.len() > 1, "{all:?}");

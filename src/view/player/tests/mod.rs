@@ -1,5 +1,6 @@
 //! The player from end to end: commands in, view models out. The tests of its parts are beside those.
 
+mod actions;
 mod apps;
 mod labels;
 mod lessons;

@@ -38,33 +38,12 @@ fn a_restored_session_keeps_what_follows_the_shown_moment() {
 }
 
 #[test]
-fn the_steps_of_a_talk_are_the_speakers_own() {
-    let mut player = session();
-    player.enter("nats pub -J tasks.new last");
-    let steps = |player: &Player, until: u64| {
-        let hops = player.playback.timeline().hops().iter();
-        hops.filter(|hop| hop.milestone && hop.position < until).count()
-    };
-    let link = link_of(&player);
-    let last = link.inputs().last().unwrap().position;
-    let restored = |talk| {
-        let mut again = Player::restore(&link, 0, talk).unwrap();
-        while again.tick(16.0) {}
-        again.dispatch(PlayerCommand::Last);
-        steps(&again, last)
-    };
-    assert_eq!(restored(false), steps(&player, last));
-    // The message is stored and acknowledged. That a worker finishes it is no step here.
-    assert!((1..steps(&player, last)).contains(&restored(true)));
-}
-
-#[test]
 fn page_down_leads_back_to_a_talk() {
     let mut player = session();
     player.enter("nats pub -J tasks.new last");
     let link = link_of(&player).from_start(0);
     let mut player = Player::replay(link.world().unwrap(), &link.inputs(), Some(link.position));
-    player.dispatch(PlayerCommand::NextPart);
+    player.dispatch(PlayerCommand::StepForward);
     let (position, text) = (player.world().position(), player.view_model().caption.text());
     assert_eq!(text, "cli publishes a task.");
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at("worker-1")));

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::kernel::{BranchId, EventId, EventKind};
+use crate::view::Class;
 use crate::view::inspect::inspect;
 use crate::view::model::{ArrowState, Rect, Section};
 use crate::view::player::playback::ANNOUNCE_MS;
@@ -11,6 +12,8 @@ use crate::world::scenes::{one_order, two_regions, whole_picture};
 fn player() -> Player {
     let mut player = Player::new(World::new(one_order()).unwrap());
     player.dispatch(PlayerCommand::SetReducedMotion(true));
+    // From now on, an action waits for the user's steps.
+    player.dispatch(PlayerCommand::HopForward);
     player
 }
 
@@ -30,7 +33,11 @@ fn hop_to_end(player: &mut Player) -> Vec<(u64, u64, String)> {
             return seen;
         }
         let model = player.view_model();
-        seen.push((player.world().position(), player.world().digest(), model.caption.text()));
+        seen.push((
+            player.world().position(),
+            player.world().digest(),
+            model.details.unwrap().text(),
+        ));
     }
     panic!("it never comes to rest: {seen:#?}");
 }
@@ -126,7 +133,7 @@ fn any_hop_can_be_sought_in_any_order() {
         let (position, digest, caption) = &there[rng.below(there.len() as u64) as usize];
         player.dispatch(PlayerCommand::SeekPosition(*position));
         assert_eq!(player.world().digest(), *digest);
-        assert_eq!(player.view_model().caption.text(), *caption);
+        assert_eq!(player.view_model().details.unwrap().text(), *caption);
     }
     player.dispatch(PlayerCommand::SeekFraction(1.0));
     assert!(player.view_model().playback.at_head);
@@ -141,7 +148,7 @@ fn any_hop_can_be_sought_in_any_order() {
 }
 
 #[test]
-fn playing_shows_every_hop_slowly_and_comes_to_rest() {
+fn playing_shows_a_few_moments_slowly_and_comes_to_rest() {
     let mut player = Player::new(World::new(one_order()).unwrap());
     press(&mut player);
     assert!(player.view_model().playback.playing, "what was asked for plays by itself");
@@ -162,7 +169,7 @@ fn playing_shows_every_hop_slowly_and_comes_to_rest() {
     }
     assert!(most_packets >= 2, "{most_packets}");
     assert!(ms > 2_000.0, "{ms} ms are too short to follow");
-    assert!(captions.len() >= 6, "{captions:#?}");
+    assert!((3..=6).contains(&captions.len()), "{captions:#?}");
     let playback = player.view_model().playback;
     assert!(!playback.playing && playback.at_rest && playback.at_head);
     assert!(!player.is_active(), "no animation frames at rest");
@@ -184,7 +191,7 @@ fn acting_in_the_past_keeps_both_pasts() {
     let branches = player.view_model().playback.branches;
     assert_eq!(branches.len(), 2);
     assert!(branches[1].current && branches[1].from.is_some());
-    assert!(branches[1].what.contains("checkout publishes orders.new"), "{}", branches[1].what);
+    assert!(branches[1].name.contains("checkout publishes orders.new"), "{}", branches[1].name);
     let other = player.world().digest();
     player.dispatch(PlayerCommand::SwitchBranch(BranchId(0)));
     player.dispatch(PlayerCommand::Last);
@@ -293,16 +300,16 @@ fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() 
         }
         seen
     };
-    assert_eq!(player.view_model().inner, Some(false), "hidden where there are several clusters");
+    assert!(!player.view_model().inner, "hidden where there are several clusters");
     assert_eq!(seen(&mut player), [0; 3]);
     player.dispatch(PlayerCommand::ToggleInner);
-    assert_eq!(player.view_model().inner, Some(true));
+    assert!(player.view_model().inner);
     assert!(seen(&mut player).iter().all(|n| *n > 0));
     player.dispatch(PlayerCommand::ShowClass(Class::Vote, false));
-    assert_eq!(player.view_model().inner, None);
+    assert!(!player.view_model().inner);
     // If only some of the classes are shown, the first toggle shows all of them.
     player.dispatch(PlayerCommand::ToggleInner);
-    assert_eq!(player.view_model().inner, Some(true));
+    assert!(player.view_model().inner);
     player.dispatch(PlayerCommand::ToggleInner);
     assert_eq!(seen(&mut player), [0; 3]);
 }
@@ -352,7 +359,7 @@ fn why_leads_from_an_acknowledgement_back_to_the_press() {
     press(&mut player);
     player.dispatch(PlayerCommand::StepOver);
     settle(&mut player);
-    let hop = player.playback.timeline().hops().last().copied().unwrap();
+    let hop = player.playback.timeline().hop().unwrap();
     let ended = hop.end.0 - 1;
     player.dispatch(PlayerCommand::Select(Some(Entity::Event(EventId(ended)))));
     let inspection = player.view_model().inspection.unwrap();

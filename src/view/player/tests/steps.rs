@@ -23,7 +23,8 @@ fn step(player: &mut Player) -> String {
 
 fn settle(player: &mut Player) {
     for _ in 0..2_000 {
-        if player.playback.mode() == Mode::Paused {
+        player.playback.keep_playing(false);
+        if !player.is_showing() {
             return;
         }
         player.tick(16.0);
@@ -69,7 +70,7 @@ fn a_dead_workers_task_is_redelivered_a_few_steps_later() {
     }
     assert!(works(&player));
     act(&mut player, CRASH.at("worker-1"));
-    let seen = steps_to(&mut player, &["again"]);
+    let seen = steps_to(&mut player, &["second delivery"]);
     assert!(seen.len() <= FEW, "{seen:#?}");
     // Then the usual work is worth a step again.
     let before = player.world().now();
@@ -78,25 +79,18 @@ fn a_dead_workers_task_is_redelivered_a_few_steps_later() {
 }
 
 #[test]
-fn a_mirror_is_in_step_a_few_steps_after_its_region_returns() {
+fn a_mirror_is_in_step_when_its_region_has_returned() {
     let mut player = player(two_regions());
-    step(&mut player);
     act(&mut player, CRASH.at("eu-west"));
+    settle(&mut player);
     for _ in 0..3 {
         publish(&mut player);
-        steps_to(&mut player, &["gets the ack"]);
+        settle(&mut player);
     }
     act(&mut player, Input::Restart { process: "eu-west".to_owned() });
-    let behind = |player: &Player| {
-        let all = player.world().sourcings();
-        all.iter().map(|one| one.behind).max().unwrap_or(u64::MAX)
-    };
-    assert!(behind(&player) > 0);
-    let mut seen = Vec::new();
-    while behind(&player) > 0 {
-        seen.push(step(&mut player));
-        assert!(seen.len() <= FEW, "{seen:#?}");
-    }
+    settle(&mut player);
+    let behind: Vec<u64> = player.world().sourcings().iter().map(|one| one.behind).collect();
+    assert_eq!(behind, [0]);
 }
 
 #[test]
@@ -115,44 +109,29 @@ fn an_order_is_stored_acknowledged_and_copied() {
     assert_eq!(back, [seen[1].clone(), seen[0].clone()]);
 }
 
-/// The leader is killed at the same moment, however long the user waits between the keys.
+/// The leader is killed at the moment that is shown, although the events after it were run ahead.
 #[test]
-fn publish_three_steps_and_kill_the_leader_is_the_same_every_time() {
-    let mut digests = Vec::new();
-    for pause_ms in [0, 16, 900, 5_000] {
-        let mut player = player(one_order());
-        let wait = |player: &mut Player| {
-            for _ in 0..pause_ms / 16 {
-                player.tick(16.0);
-            }
-        };
-        // There was no step before, so this starts the clock.
-        publish(&mut player);
-        for _ in 0..3 {
-            wait(&mut player);
-            player.dispatch(PlayerCommand::StepForward);
-        }
-        wait(&mut player);
-        let leader = player.world().stream(0, "ORDERS").unwrap().leader().unwrap();
-        let leader = player.world().name(leader).to_owned();
-        act(&mut player, CRASH.at(leader));
-        wait(&mut player);
-        digests.push((player.world().position(), player.world().digest()));
-        let seen = steps_to(&mut player, &["leads ORDERS", "has a majority"]);
-        assert!(seen.len() <= FEW, "{seen:#?}");
-    }
-    assert!(digests.windows(2).all(|pair| pair[0] == pair[1]), "{digests:?}");
+fn an_action_happens_at_the_moment_that_the_user_sees() {
+    let mut player = player(one_order());
+    publish(&mut player);
+    assert!(step(&mut player).contains("so it is stored"));
+    let seen = (player.world().position(), player.world().now());
+    act(&mut player, CRASH.at("us-east/n2"));
+    let crash = player.inputs().last().unwrap();
+    assert_eq!((crash.position, crash.at), seen);
+    let seen = steps_to(&mut player, &["leads ORDERS"]);
+    assert!(seen.len() <= 2 * FEW, "{seen:#?}");
 }
 
 #[test]
-fn nothing_starts_the_clock_while_somebody_steps() {
+fn nothing_starts_the_clock_while_the_user_goes_from_hop_to_hop() {
     let mut player = player(one_order());
-    step(&mut player);
+    player.dispatch(PlayerCommand::HopForward);
     let sides = [vec!["us-east/n1".to_owned()], vec!["us-east/n2".to_owned()]];
     let partition = Input::Fault(faults::partition(&sides, false));
     for input in [partition, PAUSE.at("us-east/n3"), Input::HealAll] {
-        act(&mut player, input);
         let now = player.world().now();
+        act(&mut player, input);
         for _ in 0..100 {
             player.tick(16.0);
         }

@@ -22,7 +22,7 @@ fn the_way_of_a_traced_message_lights_up_and_is_told() {
     player.enter("nats trace orders.new");
     let mut seen: Vec<(String, usize)> = Vec::new();
     let mut flies = false;
-    while player.playback.mode() != Mode::Play && player.is_active() {
+    while player.is_active() {
         let model = player.view_model();
         flies |= model.motion.packets.iter().any(|packet| packet.highlighted);
         let now = (model.caption.text(), lit(&model.stage).len());
@@ -33,7 +33,7 @@ fn the_way_of_a_traced_message_lights_up_and_is_told() {
     }
     assert!(flies, "the message itself is marked");
     for (caption, count) in [
-        ("cli publishes orders.new.", 0),
+        ("cli publishes an order.", 0),
         ("From n2, the trace of orders.new leads to n3 and to ORDERS.", 4),
         ("From n3, the trace of orders.new leads to audit.", 6),
     ] {
@@ -55,7 +55,7 @@ fn the_way_of_a_traced_message_lights_up_and_is_told() {
     assert_eq!(lit(&model.stage), whole);
     // The next trace replaces it.
     player.enter("nats trace nobody");
-    while player.playback.mode() != Mode::Play && player.is_active() {
+    while player.is_active() {
         player.tick(16.0);
     }
     let model = player.view_model();

@@ -71,7 +71,7 @@ impl Timeline {
             return None;
         }
         let replay = self.history.replay(branch, is_before)?;
-        let index = self.branches.get(branch.0)?StepIndex::new(replay.cursor());
+        let index = StepIndex::new(replay.cursor());
         Some(Recompute { replay, index, destination, filtered: self.filter_version })
     }
 

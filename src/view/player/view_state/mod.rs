@@ -20,8 +20,8 @@ use crate::view::inspect::{self, FEW_ROWS};
 use crate::view::layout::{Layout, Slots};
 use crate::view::model::lesson::LessonView;
 use crate::view::model::{
-    Caption, Diagram, Faults, Inspection, LayoutHints, LinkSliders, Motion, Pace, PlaybackView, Stage, Status,
-    ViewModel, WireLine,
+    Caption, Diagram, Faults, Inspection, LayoutHints, LinkSliders, Motion, Pace, PlaybackView,
+    Stage, Status, ViewModel, WireLine,
 };
 use crate::view::stage;
 use crate::view::stage::ack_timers;
@@ -81,7 +81,6 @@ impl ViewState {
     pub(super) const fn reduced_motion(&self) -> bool {
         self.reduced_motion
     }
-
 
     pub(super) fn select(&mut self, entity: Option<Entity>) {
         self.selection = entity;
