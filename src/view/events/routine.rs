@@ -1,7 +1,7 @@
 //! Routine: the events that happen all the time while applications run and nothing goes wrong. They never
 //! replace the result of the user's action in the caption.
 
-use crate::client::{self, Answer, Behaviour, KvAppEvent};
+use crate::client::{self, Answer, Behaviour, Call, KvAppEvent, OpId};
 use crate::kernel::{EventKind, ProcId, ProcState};
 use crate::server::{self, ConsumerNote, Removal, SourcingNote};
 use crate::world::{Event, Note, World};
@@ -25,6 +25,17 @@ pub(crate) fn busy_apps(world: &World) -> impl Iterator<Item = ProcId> {
 /// Returns whether there is such an application.
 pub(crate) fn is_busy(world: &World) -> bool {
     busy_apps(world).next().is_some()
+}
+
+/// Returns whether a publisher's call repeats the one before it, which has failed.
+pub(crate) fn is_retry(world: &World, by: ProcId, op: OpId) -> bool {
+    let Some(client) = world.client(by) else { return false };
+    let mut publishes = client.ops().rev().skip_while(|(id, _)| *id > op).map(|(_, record)| record);
+    let (Some(now), Some(before)) = (publishes.next(), publishes.next()) else { return false };
+    now.own
+        && matches!(*now.call, Call::JsPublish { .. })
+        && before.outcome.as_deref().is_some_and(went_wrong)
+        && now.call == before.call
 }
 
 /// Returns whether an event is of a kind that happens all the time.
@@ -68,7 +79,8 @@ fn of_client(world: &World, by: ProcId, note: &client::Note) -> bool {
             let record = world.client(by).and_then(|client| client.op(*op));
             record.is_none_or(|record| record.own) && !went_wrong(outcome)
         }
-        Note::OpStarted { .. } | Note::Received { .. } | Note::StillWorking { .. } => true,
+        Note::OpStarted { op, .. } => !is_retry(world, by, *op),
+        Note::Received { .. } | Note::StillWorking { .. } => true,
         Note::WorkStarted { task, .. } => task.deliveries <= 1,
         Note::WorkEnded { answer, .. } => matches!(answer, Answer::Ack),
         Note::KvAppEvent { event, .. } => matches!(event, KvAppEvent::Reloads),

@@ -113,6 +113,8 @@ fn a_stream_tells_what_it_was_one_hop_before() {
     let first = messages(&mut player);
     assert_eq!((first.value.as_str(), first.name), ("1", "message"));
     let checkout = player.world().process("checkout").unwrap();
+    // After a step by one hop, an action waits for more steps.
+    player.dispatch(PlayerCommand::HopForward);
     player.dispatch(PlayerCommand::Press(checkout));
     let mut changes = 0;
     for _ in 0..30 {
@@ -223,6 +225,7 @@ fn the_raft_log_is_listed_entry_by_entry_as_far_as_each_member_is() {
 
     // While the followers write the next entry, only the leader's log has it.
     let checkout = world.process("checkout").unwrap();
+    player.dispatch(PlayerCommand::HopForward);
     player.dispatch(PlayerCommand::Press(checkout));
     let mut seen = Vec::new();
     for _ in 0..20 {

@@ -180,11 +180,10 @@ impl Player {
         shows
     }
 
-    /// Shows the first picture of highlights. With reduced motion that is their end, or a worker at work.
+    /// Ends highlights that take no time. With reduced motion, goes to their end, or to a worker at work.
     fn begin_highlights(&mut self) {
-        if !self.view.reduced_motion() || self.playback.keeps_playing() {
-            self.continue_highlights(0.0);
-        } else if !self.playback.pause_at_work() {
+        let is_still = self.view.reduced_motion() && !self.playback.keeps_playing();
+        if self.playback.are_highlights_over() || is_still && !self.playback.pause_at_work() {
             self.end_highlights();
         }
     }

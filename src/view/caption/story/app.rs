@@ -4,6 +4,7 @@ use crate::client::{Answer, Call, Delivery, KvAppEvent, Note, Task, kv, object};
 use crate::console::TRACES;
 use crate::kernel::{CloseReason, EventKind, Span};
 use crate::nats::Message;
+use crate::view::events::routine::is_retry;
 use crate::world::{self, Role};
 
 use super::call::{AppCall, is_routine};
@@ -23,10 +24,15 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             let client = cx.names().world().client(by)?;
             if let (None, Call::JsPublish { message, .. }) =
                 (client.connection().connected_to(), &**call)
+                // A publisher that has just started is about to connect.
+                && (!app_call.op.own || earlier(cx, |note| matches!(note, Note::Disconnected { .. })))
             {
                 let text =
                     "no connection|{} is not connected to any server, so it cannot publish {} yet";
                 return warning(86, text, &[me, Word::The(&message.subject)]);
+            }
+            if is_retry(cx.names().world(), by, *op) {
+                return retries(call);
             }
             // Whatever the user does has a caption, if only its exact sentence.
             begins(call).or_else(|| template(8, "request", &[]).filter(|_| !app_call.op.own))
@@ -36,13 +42,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             call_result::ended(cx, app_call, outcome)
                 .or_else(|| call_result::other(app_call, outcome))
         }
-        Note::Retried { op, .. } => {
-            let Call::JsPublish { message, .. } = &*AppCall::by(cx, by, *op)?.op.call else {
-                return None;
-            };
-            let text = "{} retries|{} got no ack, so it publishes {} again";
-            warning(87, text, &[me, Word::The(&message.subject)])
-        }
+        Note::Retried { op, .. } => retries(&AppCall::by(cx, by, *op)?.op.call),
         Note::Received { op, subject } => receives(cx, AppCall::by(cx, by, *op)?, subject),
         // A refused connection is no story: the client tries one server after the other.
         Note::Disconnected { why, .. } if *why == CloseReason::Refused.describe() => None,
@@ -173,6 +173,13 @@ fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Op
         }
         None => template(60, "{} gets it|{} gets {}", &[me, Word::The(subject)]),
     }
+}
+
+/// Returns the story of a publish that is tried again.
+fn retries(call: &Call) -> Option<Template<'_>> {
+    let Call::JsPublish { message, .. } = call else { return None };
+    let text = "{} retries|{} got no ack, so it publishes {} again";
+    warning(87, text, &[Word::Me, Word::The(&message.subject)])
 }
 
 /// Returns the story of a change of a key that reaches a person who watches it.

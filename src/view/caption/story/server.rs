@@ -12,10 +12,11 @@ use crate::server::{Frame, Note, Removal, RouteOp};
 use crate::view::caption::note::has_resigned;
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content::newest;
-use crate::world::bucket::{Revision, SubjectKind};
+use crate::world::bucket::{BucketKind, Revision, SubjectKind};
 
 use super::call::{AppCall, is_routine};
 use super::nouns::noun;
+use super::unanswered::written;
 use super::words::Word;
 use super::{Context, Template, consumer, template, unanswered, warning};
 
@@ -269,8 +270,26 @@ fn removed<'a>(
         _ => None,
     });
     match (reason, place) {
-        (Removal::Age, Some(SubjectKind::Key { .. })) => {
-            let old = Revision::of(cx.message(stream, seq)?);
+        (Removal::Age, _) if matches!(BucketKind::of_name(stream), Some(BucketKind::Bucket(_))) => {
+            let Some(old) = cx.message(stream, seq).map(Revision::of) else {
+                // It had only this replica.
+                let key = Some(subject)
+                    .filter(|known| !known.is_empty())
+                    .or_else(|| written(cx, stream, seq));
+                let key = key.map_or(Word::Said("a key"), Word::Name);
+                return match config.max_age() {
+                    Some(ttl) if count == 1 => {
+                        let text = "expired|No one has written {} for {}, so it expires";
+                        template(86, text, &[key, Word::Wait(ttl)])
+                    }
+                    _ if count == 1 => template(86, "expired|{} expires", &[key]),
+                    _ => template(
+                        86,
+                        "expired|{} values of {} expire",
+                        &[Word::Spelled(count), name],
+                    ),
+                };
+            };
             let words = [key, Word::Wait(old.expires(config)?.1)];
             match old.operation {
                 Operation::Put => {

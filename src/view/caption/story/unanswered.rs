@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
+use crate::client::kv::KvResult;
 use crate::client::{Call, OpRecord, Outcome};
 use crate::kernel::{EventKind, ProcId};
+use crate::nats::api::PubAck;
 use crate::nats::protocol::ClientOp;
 use crate::server::{Frame, Note};
 use crate::view::query::causes::causes;
 use crate::view::query::stream_content::{StoredMessage, newest};
-use crate::world;
+use crate::world::{self, bucket::BucketKind};
 
 use super::words::Word;
 use super::{Context, Template, template};
@@ -72,6 +74,24 @@ pub(super) fn writer(cx: &Context<'_>, stream: &str, seq: u64) -> Option<ProcId>
     });
     causes(cx.names(), stored?.id).find_map(|cause| match &cause.kind {
         EventKind::Sent { frame: Frame::Client(ClientOp::Pub(_)), .. } => Some(cause.place),
+        _ => None,
+    })
+}
+
+/// Returns the key or the subject that a client wrote as a revision of a bucket, however long ago.
+pub(super) fn written<'a>(cx: &Context<'a>, stream: &str, seq: u64) -> Option<&'a str> {
+    let is_its = |ack: PubAck| *ack.stream == *stream && ack.seq == seq;
+    let clients = cx.names().world().clients();
+    let mut ops = clients.flat_map(|(.., client)| client.ops().rev().take(RECENT));
+    ops.find_map(|(_, op)| match (&*op.call, op.outcome.as_deref()?) {
+        (Call::Kv(call), Outcome::Kv(Ok(KvResult::Revision(revision)))) => {
+            let bucket = BucketKind::of_name(stream)?.name();
+            (*revision == seq && call.bucket == bucket).then_some(call.key.as_str())
+        }
+        (Call::JsPublish { message, .. }, Outcome::Acked { acks, .. }) => {
+            is_its(serde_json::from_slice(&acks.last()?.payload).ok()?)
+                .then_some(message.subject.as_str())
+        }
         _ => None,
     })
 }

@@ -57,6 +57,11 @@ impl Playback {
         matches!(self.mode, Mode::Highlights)
     }
 
+    /// Returns whether the highlights have no screen time left.
+    pub(crate) fn are_highlights_over(&self) -> bool {
+        self.shown.as_ref().is_none_or(Highlights::is_over)
+    }
+
     /// Returns the timing of highlights on the current branch.
     pub(crate) fn timing(&self) -> Timing {
         if self.is_in_lesson() { Timing::LESSON } else { Timing::FREE }

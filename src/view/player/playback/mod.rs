@@ -264,8 +264,14 @@ impl Playback {
 
     /// Applies a recorded input at its time. It begins a part, unless it is the next request of a command.
     pub(super) fn replay_input(&mut self, logged: &LoggedInput<Input>) {
-        let is_call = matches!(logged.input, Input::Call { .. });
-        if !is_call || logged.at > self.timeline.world().now() {
+        let before = self.timeline.inputs().last().map(|before| &before.input);
+        let has_same_caller = match (before, &logged.input) {
+            (Some(Input::Call { client: one, .. }), Input::Call { client: other, .. }) => {
+                one == other
+            }
+            _ => false,
+        };
+        if !has_same_caller || logged.at > self.timeline.world().now() {
             self.file_moments();
         }
         self.tells_routine = false;

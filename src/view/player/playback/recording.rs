@@ -6,7 +6,7 @@ use crate::kernel::{EventKind, Span, Time};
 use crate::server::{self, ConsumerNote, Removal};
 use crate::view::base::names::Names;
 use crate::view::caption::{self, Story};
-use crate::view::events::routine::{is_busy, is_routine};
+use crate::view::events::routine::{is_busy, is_retry, is_routine};
 use crate::view::events::step_index::Hop;
 use crate::view::player::highlights::Cursor;
 use crate::view::player::moments::{Moment, Reason};
@@ -180,6 +180,7 @@ pub(super) fn leaves(names: Names<'_>, step: Hop) -> Time {
 /// Returns the reason to tell the story of an event, which is the first of these causes.
 fn reason(names: Names<'_>, chain: &[&Event], story: &Story) -> Reason {
     let (Some(event), Some(root)) = (chain.first(), chain.last()) else { return Reason::Routine };
+    let is_followed = |event: &Event| is_followed(names, event);
     let follows = match &event.kind {
         EventKind::Note(Note::Server(server::Note::Removed { reason: Removal::Age, .. })) => {
             return Reason::Expiry;
@@ -200,8 +201,11 @@ fn reason(names: Names<'_>, chain: &[&Event], story: &Story) -> Reason {
 }
 
 /// Returns whether the effects of an event are followed: it comes from outside, or is a second try.
-const fn is_followed(event: &Event) -> bool {
+fn is_followed(names: Names<'_>, event: &Event) -> bool {
     match &event.kind {
+        EventKind::Note(Note::Client(client::Note::OpStarted { op, .. })) => {
+            is_retry(names.world(), event.place, *op)
+        }
         EventKind::Timer(_) => false,
         EventKind::Note(
             Note::Client(client::Note::Retried { .. })

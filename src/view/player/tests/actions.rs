@@ -65,17 +65,17 @@ fn outlook(player: &mut Player) -> String {
 #[test]
 fn a_value_is_put_watched_and_expires_when_the_user_lets_the_time_pass() {
     let mut player = player();
-    let told = run(&mut player, &["nats kv add prices --ttl 5m"]);
-    ends_with(&told, &["Each value expires after 5 min"]);
+    let told = run(&mut player, &["nats kv add prices --ttl 1h"]);
+    ends_with(&told, &["Each value expires after 1 h"]);
     let told = run(&mut player, &["nats kv watch prices", "nats kv put prices tea 3"]);
     assert!(
         told.iter().any(|(text, _)| text == "The watch of cli reports: tea is 3."),
         "{told:#?}"
     );
     assert!(told.last().unwrap().0.contains("tea is 3"), "{told:#?}");
-    assert!(outlook(&mut player).contains("the key tea expires in 5 min"));
+    assert!(outlook(&mut player).contains("the key tea expires in 1 h"));
     player.dispatch(PlayerCommand::Play);
-    ends_with(&watch(&mut player), &["No one has written tea for 5 min, so it expires."]);
+    ends_with(&watch(&mut player), &["No one has written tea for 1 h, so it expires."]);
     assert!(player.view_model().playback.at_rest, "the watch's heartbeats go on unseen");
 }
 

@@ -183,6 +183,7 @@ fn acting_in_the_past_keeps_both_pasts() {
     press(&mut player);
     hop_to_end(&mut player);
     assert_eq!(messages(&player), 2);
+    player.dispatch(PlayerCommand::Last);
     let end = player.world().digest();
     player.dispatch(PlayerCommand::SeekFraction(0.5));
     let half = player.world().digest();
@@ -192,6 +193,7 @@ fn acting_in_the_past_keeps_both_pasts() {
     assert_eq!(branches.len(), 2);
     assert!(branches[1].current && branches[1].from.is_some());
     assert!(branches[1].name.contains("checkout publishes orders.new"), "{}", branches[1].name);
+    player.dispatch(PlayerCommand::Last);
     let other = player.world().digest();
     player.dispatch(PlayerCommand::SwitchBranch(BranchId(0)));
     player.dispatch(PlayerCommand::Last);

@@ -72,10 +72,8 @@ fn a_dead_workers_task_is_redelivered_a_few_steps_later() {
     act(&mut player, CRASH.at("worker-1"));
     let seen = steps_to(&mut player, &["second delivery"]);
     assert!(seen.len() <= FEW, "{seen:#?}");
-    // Then the usual work is worth a step again.
-    let before = player.world().now();
-    step(&mut player);
-    assert!(player.world().now().since(before) < Span::secs(2));
+    let next = step(&mut player);
+    assert!(next.contains("finishes task"), "{next}");
 }
 
 #[test]
@@ -114,7 +112,7 @@ fn an_order_is_stored_acknowledged_and_copied() {
 fn an_action_happens_at_the_moment_that_the_user_sees() {
     let mut player = player(one_order());
     publish(&mut player);
-    assert!(step(&mut player).contains("so it is stored"));
+    steps_to(&mut player, &["so it is stored"]);
     let seen = (player.world().position(), player.world().now());
     act(&mut player, CRASH.at("us-east/n2"));
     let crash = player.inputs().last().unwrap();

@@ -178,7 +178,7 @@ fn told(player: &mut Player) -> String {
         if player.world().position() == before {
             break;
         }
-        said.push(player.view_model().caption.text());
+        said.push(player.view_model().details.unwrap().text());
     }
     said.join("\n")
 }
@@ -197,6 +197,8 @@ fn ask(player: &mut Player, subject: &str, headers: &[(&str, &str)], text: &str)
 #[test]
 fn captions_say_what_messages_mean_beside_what_they_are() {
     let mut player = player(config_bucket());
+    // After a step by one hop, an action waits for more steps.
+    player.dispatch(PlayerCommand::HopForward);
     ask(&mut player, "$KV.config.db.host", &[], "db-2");
     let said = told(&mut player);
     for sentence in [
@@ -207,7 +209,7 @@ fn captions_say_what_messages_mean_beside_what_they_are() {
     }
     let stale = [("Nats-Expected-Last-Subject-Sequence", "3")];
     ask(&mut player, "$KV.config.db.host", &stale, "late");
-    let started = player.view_model().caption.text();
+    let started = player.view_model().details.unwrap().text();
     assert_eq!(
         started,
         "admin updates config/db.host, if it is still at revision 3, and waits for the ack."
@@ -306,6 +308,7 @@ fn an_upload_that_got_its_name_is_not_said_to_be_gone() {
     let mut player = player(object_store());
     let content = Content::Generated { size: 300_000, seed: 1 };
     let call = Call::Object(Op::put("assets", "film.mkv", content).into());
+    player.dispatch(PlayerCommand::HopForward);
     player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
     let notes = |player: &mut Player| -> Vec<String> {
         let stage = player.view_model().stage;
