@@ -152,8 +152,6 @@ pub enum LessonCommand {
     Again,
     /// Replays what happened last.
     Watch,
-    /// Skips to the end of what is being shown.
-    Skip,
     /// Leaves the lesson to try something out.
     Leave,
     /// Returns to where the lesson was left.

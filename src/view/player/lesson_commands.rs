@@ -72,7 +72,6 @@ impl Player {
                 return self.playback.leave_lesson();
             }
             LessonCommand::Leave => return,
-            LessonCommand::Skip => return self.skip(),
             LessonCommand::Watch => return self.replay_highlights(),
             _ => {}
         }

@@ -5,6 +5,7 @@ use crate::lesson::WaitReason;
 use crate::lesson::link::LessonPosition;
 use crate::world::Input;
 
+use super::lookahead::{Lookahead, Outcome, Until};
 use super::playback::Playback;
 
 /// The limit of engine steps and stops while a lesson is replayed; far more than any lesson has.
@@ -54,11 +55,28 @@ pub fn is_talk(inputs: &[LoggedInput<Input>], position: u64) -> bool {
     inputs.last().is_some_and(|last| position <= last.position)
 }
 
+/// Runs the effects of the last action of a talk, whose link ends with that action.
+pub(super) fn complete_talk(playback: &mut Playback) {
+    let timeline = playback.timeline();
+    let is_cut_short =
+        timeline.inputs().last().is_some_and(|last| last.at == timeline.world().now());
+    if !timeline.is_on_talk() || !is_cut_short {
+        return;
+    }
+    let from = playback.continue_recording();
+    let mut lookahead = Lookahead::new(Until::Effects, playback, 0);
+    while !lookahead.run_slice(playback) {}
+    if let Outcome::Moments { moments, to, .. } = lookahead.finish(playback) {
+        playback.add_known_part(from, to, &moments);
+    }
+}
+
 /// Replays a whole session at once, and goes to a position of it.
 pub(super) fn replay(playback: &mut Playback, inputs: &[LoggedInput<Input>], shown: Option<u64>) {
     playback.set_talk(shown.is_some_and(|position| is_talk(inputs, position)));
     let mut replay = SessionReplay::new(inputs.to_vec(), shown);
     while !replay.run(playback, u32::MAX) {}
+    complete_talk(playback);
     playback.seek_silently(shown.unwrap_or(playback.timeline().world().position()));
 }
 

@@ -16,7 +16,7 @@ use super::Player;
 use super::command::{LessonCommand, PlayerCommand};
 use super::lookahead::Until;
 use super::playback::Playback;
-use super::replay::{SessionReplay, replay, replay_lesson};
+use super::replay::{SessionReplay, complete_talk, replay, replay_lesson};
 
 /// The number of engine steps per tick while a session is restored.
 const SLICE: u32 = 4_000;
@@ -129,6 +129,7 @@ impl Player {
         let playback = &mut self.playback;
         if let Some(ended) = self.restore.take_if(|restore| restore.replay.run(playback, SLICE)) {
             self.report_other_version(&ended.link);
+            complete_talk(&mut self.playback);
             self.playback.seek(ended.shown);
         }
     }

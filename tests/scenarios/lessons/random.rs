@@ -75,7 +75,6 @@ pub(crate) fn anything(learner: &mut Learner, rng: &mut Rng) {
                 LessonCommand::GoTo(0),
                 LessonCommand::Again,
                 LessonCommand::Watch,
-                LessonCommand::Skip,
                 LessonCommand::Leave,
                 LessonCommand::Return,
             ];

@@ -36,8 +36,13 @@ impl Playback {
 
     /// Adds the moments of a lookahead to the current branch. They were not shown yet.
     pub(crate) fn add_part(&mut self, from: Cursor, to: Cursor, moments: &[Moment]) {
-        self.timeline.moments_mut().add(from, to, moments);
+        self.add_known_part(from, to, moments);
         self.unseen = Some((self.timeline.branch(), from.position));
+    }
+
+    /// Does the same for moments that the user knows.
+    pub(crate) fn add_known_part(&mut self, from: Cursor, to: Cursor, moments: &[Moment]) {
+        self.timeline.moments_mut().add(from, to, moments);
     }
 
     /// Returns whether the events after the cursor were run ahead, and never shown.

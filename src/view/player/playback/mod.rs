@@ -149,7 +149,7 @@ impl Playback {
     /// fast to follow each step by eye.
     pub(super) fn clock_slice(&self) -> Option<u64> {
         let Pace::Clock { factor } = self.pace else { return None };
-        let is_fast = self.mode == Mode::Play && factor >= FAST_CLOCK;
+        let is_fast = self.mode == Mode::Clock && factor >= FAST_CLOCK;
         is_fast.then(|| (self.timeline.world().now().0 as f64 / (factor * 1e8)) as u64)
     }
 

@@ -43,6 +43,12 @@ impl Playback {
         self.mode = Mode::Lookahead;
     }
 
+    /// Begins a lookahead that adds to what was recorded before. Returns the place at which that began.
+    pub(crate) fn continue_recording(&mut self) -> Cursor {
+        self.mode = Mode::Lookahead;
+        self.recording.as_ref().map_or(self.timeline.cursor(), |recording| recording.from)
+    }
+
     /// Returns the moments that were recorded so far.
     pub(crate) fn recorded(&self) -> &[Moment] {
         self.recording.as_ref().map_or(&[], |recording| &recording.moments)

@@ -148,7 +148,7 @@ fn what_happened_is_told_in_few_moments_and_can_be_seen_again() {
     assert_eq!(player.world().digest(), end);
     player.dispatch(PlayerCommand::Toggle);
     assert!(player.is_showing(), "there is nothing new, so it is shown again");
-    player.dispatch(PlayerCommand::Lesson(LessonCommand::Skip));
+    player.dispatch(PlayerCommand::Skip);
     assert_eq!(player.world().digest(), end);
 }
 

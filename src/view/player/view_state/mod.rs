@@ -251,10 +251,10 @@ impl ViewState {
         let (timeline, width) = (playback.timeline(), self.hints.width);
         let key = Key { hover: None, selection: None, ..self.key(timeline) };
         let (moments, seen) = (timeline.moments(), playback.seen_until());
-        let passed = moments.until(key.position).len();
+        let passed = moments.until(timeline.world().position()).len();
         // The marks change only from moment to moment.
-        let (position, end) = (passed as u64, moments.until(seen).len() as u64);
-        let of_events = Key { position, end, version: moments.version(), ..key.clone() };
+        let (moment, end) = (Moment::Position(passed as u64), moments.until(seen).len() as u64);
+        let of_events = Key { moment, end, version: moments.version(), ..key.clone() };
         let events = || Arc::new(Scale::of(timeline).events(passed, seen, width));
         let events = self.cache.events.get(of_events, events);
         if playback.mode() != Mode::Paused || playback.is_playing() {
