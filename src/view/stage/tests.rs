@@ -172,6 +172,8 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
         ..Draft::default()
     };
     let call = Call::JsPublish { message, count: 1, retries: 0 };
+    // After a step by one hop, an action waits for more steps.
+    player.dispatch(PlayerCommand::HopForward);
     player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "admin".to_owned(), call }));
     let mut rejection = None;
     for _ in 0..40 {
@@ -201,6 +203,7 @@ fn a_stream_that_has_just_lost_its_quorum_is_labelled() {
         .filter(|(id, ..)| Some(*id) != leader)
         .map(|(id, ..)| player.world().name(id).to_owned())
         .collect();
+    player.dispatch(PlayerCommand::HopForward);
     for follower in followers {
         player.dispatch(PlayerCommand::ApplyInput(CRASH.at(follower)));
     }

@@ -1,6 +1,6 @@
 //! Stories about the results of calls.
 
-use crate::client::{Call, OpRecord, Outcome, kv, object};
+use crate::client::{self, Call, OpRecord, Outcome, kv, object};
 use crate::console::TRACES;
 use crate::kernel::{EventKind, Time};
 use crate::nats::Message;
@@ -8,9 +8,10 @@ use crate::nats::api::{ApiError, PubAck};
 use crate::server::{self, Removal};
 use crate::view::base::entity::Entity;
 use crate::view::base::traffic_class::is_error;
+use crate::view::events::routine::is_retry;
 use crate::view::query::stream_content::newest;
-use crate::world::Note;
 use crate::world::bucket::SubjectKind;
+use crate::world::{Event, Note};
 
 use super::app::is_app;
 use super::call::AppCall;
@@ -47,7 +48,17 @@ pub(super) fn ended<'a>(
         }
         (Outcome::TimedOut { after, .. }, Call::JsPublish { .. }) => {
             let words = [me, Word::Wait(*after), Word::The(subject)];
+            let is_retry = |event: &Event| match &event.kind {
+                EventKind::Note(Note::Client(client::Note::OpStarted { op, .. })) => {
+                    is_retry(cx.names().world(), event.place, *op)
+                }
+                _ => false,
+            };
             match unanswered::stored(cx, op) {
+                _ if cx.step.events().any(is_retry) => {
+                    let text = "{} retries|{} gets no ack within {}, so it publishes {} again";
+                    warning(91, text, &words)
+                }
                 Some(_) => {
                     let text = "no answer|{} gives up after {}, and cannot tell whether {} was stored. It was";
                     warning(91, text, &words)
