@@ -8,7 +8,7 @@ import { button, caption, rest, stageFor } from "./support/page.mjs";
 const journey = stageFor({ before, after });
 
 async function publish(page) {
-  await page.getByTestId("publish").click();
+  await page.locator("[data-press]").first().click();
   await page.getByTestId("film").getByText("ack", { exact: true }).waitFor();
   await rest(page);
 }
