@@ -99,10 +99,12 @@ pub(super) fn is_app(cx: &Context<'_>) -> bool {
     cx.names().spec(cx.event.place).is_some_and(|spec| spec.role != Role::Console)
 }
 
-/// Returns whether any application has had such a note before.
+/// Returns whether any application of the same cluster has had such a note before.
 fn earlier(cx: &Context<'_>, is: impl Fn(&Note) -> bool) -> bool {
     let is = |event: &world::Event| match &event.kind {
-        EventKind::Note(world::Note::Client(note)) => is(note),
+        EventKind::Note(world::Note::Client(note)) => {
+            is(note) && cx.names().world().cluster_of(event.place) == Some(cx.cluster())
+        }
         _ => false,
     };
     cx.earlier(is).is_some()
