@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use serde_json::json;
 
-use crate::client::Unanswered;
 use crate::client::kv::Operation;
+use crate::client::{Behaviour, Unanswered};
 use crate::console::form::filled;
 use crate::console::{domain, example_subject, origin};
 use crate::world::bucket::{BucketKind, Object, ObjectStore, Revision, SubjectKind};
@@ -105,6 +105,8 @@ impl<'a> Selection<'a> {
             "from" => self.received()?.delivery.stream.to_string(),
             "by" => self.received()?.delivery.consumer.to_string(),
             "subject" => self.subject().unwrap_or_else(|| "hello".to_owned()),
+            "task" => self.task_subject()?,
+            "tasks" => self.task_subject().map(|_| String::new())?,
             "text" => self.text().unwrap_or_else(|| "hello".to_owned()),
             "next" => next(&self.text()?),
             "replicas" | "copies" => {
@@ -149,15 +151,8 @@ impl<'a> Selection<'a> {
 
     /// Returns the subject of the selected message, or one to publish on.
     pub(crate) fn subject(&self) -> Option<String> {
-        // The first subject of the streams that fit.
-        let captured = |fits: &dyn Fn(&StreamView<'_>) -> bool| {
-            let streams = self.world.streams();
-            let config = streams.iter().filter(|view| fits(view)).find_map(|view| {
-                let config = view.config()?;
-                config.subjects.first()
-            });
-            config.map(|pattern| example_subject(pattern))
-        };
+        // A bucket or an object store is no place for just any message.
+        let is_plain = |view: &StreamView<'_>| BucketKind::of_name(view.name).is_none();
         match self.entity {
             Entity::Message { cluster, stream, seq } => {
                 let view = self.world.stream(*cluster, stream)?;
@@ -165,13 +160,29 @@ impl<'a> Selection<'a> {
             }
             Entity::App(process) => match &self.world.client_spec(*process)?.publishes {
                 Some((subject, _)) => Some(subject.clone()),
-                None => captured(&|_| true),
+                None => self.task_subject().or_else(|| self.captured(is_plain)),
             },
             Entity::Stream { cluster, name } => {
-                captured(&|view| view.cluster == *cluster && view.name == name)
+                self.captured(|view| view.cluster == *cluster && view.name == name)
             }
-            _ => captured(&|view| view.cluster == self.place()),
+            _ => self.captured(|view| view.cluster == self.place() && is_plain(view)),
         }
+    }
+
+    /// Returns a subject that the first of the streams that fit stores.
+    fn captured(&self, fits: impl Fn(&StreamView<'_>) -> bool) -> Option<String> {
+        let streams = self.world.streams();
+        let mut fitting = streams.iter().filter(|view| fits(view));
+        let pattern = fitting.find_map(|view| view.config()?.subjects.first())?;
+        Some(example_subject(pattern))
+    }
+
+    /// Returns a subject on which the selected worker gets a task.
+    fn task_subject(&self) -> Option<String> {
+        let Entity::App(process) = self.entity else { return None };
+        let program = self.world.client(*process)?.program()?;
+        let Behaviour::Worker(knobs) = &**program.behaviour() else { return None };
+        self.captured(|view| view.cluster == self.place() && **view.name == *knobs.stream)
     }
 
     /// Returns the revision that a key can be put back to: the selected one. If that has no value, or is the

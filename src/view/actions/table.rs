@@ -206,6 +206,7 @@ pub const ACTIONS: &[MenuAction] = &[
     action(AppliesTo::Object, "Rename", "object rename {store} {object} ?{object}"),
     action(AppliesTo::Object, "Link to it", "object link {store} ?latest {store} {object}"),
     action(AppliesTo::Object, "Delete", "object del {store} {object} --force"),
+    action(AppliesTo::App, "Publish a task{tasks}", "pub ?{task} ?{text} --count=? --jetstream"),
     action(
         AppliesTo::App,
         "Publish…",

@@ -57,6 +57,9 @@ fn every_action_works_with_the_values_its_form_has() {
         let object = message("OBJ_assets", *seq);
         Selection::new(&assets, &object, TYPIST).value("object").is_some()
     });
+    let mut working = orders.clone();
+    run(&mut working, "app add worker --stream ORDERS");
+    let worker = Entity::App(working.process("worker-1").unwrap());
     let mut done: Vec<MenuAction> = Vec::new();
     for (world, entity) in [
         (&orders, Entity::Cluster(0)),
@@ -65,6 +68,7 @@ fn every_action_works_with_the_values_its_form_has() {
         (&orders, message("ORDERS", 1)),
         (&orders, consumer.clone()),
         (&orders, app),
+        (&working, worker),
         (&config, stream("KV_config")),
         (&config, message("KV_config", 3)),
         (&assets, stream("OBJ_assets")),
@@ -251,4 +255,15 @@ fn a_new_description_keeps_headers_and_metadata() {
     let wanted =
         "nats object meta assets a.txt --description old --metadata v=3 --header A:1 --header B:2";
     assert_eq!(describe, wanted);
+}
+
+#[test]
+fn a_message_by_hand_goes_to_a_plain_stream_and_a_task_to_the_workers_queue() {
+    let mut world = world(scenes::one_order());
+    run(&mut world, "kv add settings");
+    run(&mut world, "stream add TASKS --subjects tasks.> --retention work --defaults");
+    run(&mut world, "app add worker --stream TASKS");
+    let worker = Entity::App(world.process("worker-1").unwrap());
+    assert!(line(&world, &Entity::Cluster(0), "Publish").starts_with("nats pub orders."));
+    assert!(line(&world, &worker, "Publish a task").starts_with("nats pub tasks."));
 }
