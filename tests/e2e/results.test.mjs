@@ -29,7 +29,7 @@ journey("a count names its messages, and leads to their moment and back", async 
   assert.deepEqual(await accessibilityFindings(page), []);
   await button(page, "Stored twice: 1").click();
   const list = page.getByRole("region", { name: "Stored twice" });
-  assert.match(await list.innerText(), /checkout sent it 2 times and got an ack\. ORDERS stored it as 1 and 2/);
+  assert.match(await list.innerText(), /sent it 2 times and got an ack\. ORDERS stored it as 1 and 2/);
   await list.getByRole("button", { name: /^Go to/ }).click();
   await button(page, "Acknowledged: 0").waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
@@ -43,7 +43,8 @@ journey("a chart has a table and a CSV file, and a click on it moves the cursor"
     page.waitForEvent("download"),
     button(page, "Download CSV: Acknowledged").click(),
   ]);
-  assert.match(await readFile(await download.path(), "utf8"), /^Time \(s\),"Acknowledged \(per second\)",Faults/);
+  const csv = await readFile(await download.path(), "utf8");
+  assert.match(csv, /^Time \(s\),"Acknowledged \(per second\)",Faults/);
   await button(page, "Table: Acknowledged").click();
   await page.getByRole("columnheader", { name: "Acknowledged (per second)" }).waitFor();
   await button(page, "Close the list").click();

@@ -41,12 +41,12 @@ pub(super) fn ListingPanel(tab: Tab, listing: Listing) -> impl IntoView {
         }
         .into_any()
     };
-    let name = title.clone();
+    let (name, close) = (title.clone(), move |_| tab.close());
     view! {
         <section class="listing" tabindex="-1" aria-label=name node_ref=panel on:keydown=on_key>
             <div class="listing__head">
                 <p><strong>{title}"."</strong>" "{note}</p>
-                <button type="button" class="btn ghost" aria-label="Close the list" on:click=move |_| tab.close()>
+                <button type="button" class="btn ghost" aria-label="Close the list" on:click=close>
                     {Icon::Close.view()}
                 </button>
             </div>

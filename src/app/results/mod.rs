@@ -99,7 +99,11 @@ pub(crate) fn ResultsTab() -> impl IntoView {
     }
     let names = Memo::new(move |_| runs.read().names());
     // In another run, or on another branch, the moments of a listing are not the same.
-    let course = Memo::new(move |_| (names.get(), player.model.read().playback.branches.len()));
+    let course = Memo::new(move |_| {
+        let model = player.model.read();
+        let lesson = model.lesson.as_ref().map(|lesson| lesson.order);
+        (names.get(), lesson, model.playback.start, model.playback.branches.len())
+    });
     Effect::watch(
         move || course.track(),
         move |(), _, _| {
@@ -120,16 +124,19 @@ pub(crate) fn ResultsTab() -> impl IntoView {
     let back = move || {
         let label = format!("Back to {}", clock(tab.origin.get()?.1.at).0);
         Some(view! {
-            <button type="button" class="btn results__back" on:click=move |_| tab.go_back()>{label}</button>
+            <div class="results__back">
+                <button type="button" class="btn pri" on:click=move |_| tab.go_back()>{label}</button>
+            </div>
         })
     };
     view! {
         <div class="results" data-testid="results">
             <div class="results__counts">
                 {tables}
-                <div class="results__foot">{back}<p>{SAME_MESSAGE}</p></div>
+                <p class="results__foot">{SAME_MESSAGE}</p>
             </div>
             {beside}
+            {back}
         </div>
     }
     .into_any()
@@ -190,5 +197,6 @@ fn table(tab: Tab, title: &'static str, counts: &[Count], names: &[String]) -> A
 /// Returns a piece of the line that the charts draw for a measure of a run.
 fn sample(run: usize, measure: usize) -> AnyView {
     let class = format!("chart-line run-{run} measure-{measure}");
-    view! { <svg class="chart-sample" aria-hidden="true"><path class=class d="M1 4H17"></path></svg> }.into_any()
+    let line = view! { <path class=class d="M1 4H17"></path> };
+    view! { <svg class="chart-sample" aria-hidden="true">{line}</svg> }.into_any()
 }

@@ -32,7 +32,7 @@ pub(super) fn round_up(value: f64) -> f64 {
 }
 
 impl TimeAxis {
-    /// Returns an axis that covers a time. It ends at a tick, so it changes only now and then during playback.
+    /// Returns an axis that covers a time. It ends at a tick, so it seldom changes during playback.
     pub(super) fn new(from: Time, to: Time) -> Self {
         let length = to.since(from).max(Span::secs(1));
         let unit = if length < LONG { (Span::secs(1), "s") } else { (Span::secs(60), "min") };

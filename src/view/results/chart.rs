@@ -174,7 +174,7 @@ impl Chart {
         csv
     }
 
-    /// Returns its drawing. Places are in percent of the plot, so it fits any size and its text does not scale.
+    /// Returns its drawing. Places are in percent of the plot, so it fits any size without scaling text.
     pub fn shapes(&self) -> Vec<Shape> {
         let top = round_up(self.peak);
         let lines = self.lines.iter().map(|line| {

@@ -59,7 +59,7 @@ impl Count {
         match self {
             Self::Published => Row {
                 label: "Published",
-                meaning: "Messages sent to a stream, a bucket or an object store. A retry does not count again.",
+                meaning: "Messages sent to a stream, bucket or object store. A retry does not count again.",
                 moment: |message| message.client.is_some().then_some(message.published),
             },
             Self::Acknowledged => Row {

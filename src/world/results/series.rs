@@ -92,7 +92,7 @@ impl Buckets {
         self.latencies.0.0.checked_div(self.latencies.1).map(Span)
     }
 
-    /// Returns whether the gauges, which changed at one time, must be read before something happens at another.
+    /// Returns whether the gauges, which changed at one time, must be read before a step at another.
     pub(super) fn is_due(&self, changed: Time, next: Time) -> bool {
         let period = NARROWEST.0.max(self.width.0 / READINGS);
         changed.since(self.start).0 / period < next.since(self.start).0 / period
