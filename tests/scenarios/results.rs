@@ -160,7 +160,7 @@ fn a_message_in_the_logs_of_followers_is_not_lost() {
 fn a_message_is_processed_twice_when_two_of_its_deliveries_are_acknowledged() {
     let (mut cluster, wire) = with_wire(r#""retention":"workqueue""#);
     cluster.client(APP).create_consumer("S", "c");
-    cluster.client(APP).publish(1);
+    cluster.wire(wire).exchange("PUB s.x _INBOX.1 1\r\na\r\n");
     cluster.apply_input(&LOSE_ACK.at("wire-0"));
     for _ in 0..2 {
         assert_eq!(counts(&cluster), [(Published, 1), (Acknowledged, 1)]);
