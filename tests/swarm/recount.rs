@@ -95,16 +95,26 @@ impl Recount {
         // For each payload in any stream, the most copies in one that it was published to.
         let mut copies: BTreeMap<String, usize> = BTreeMap::new();
         for view in world.streams() {
-            let stream = view.best().unwrap().stream;
-            let mut here: BTreeMap<String, usize> = BTreeMap::new();
-            for message in stream.store().iter_from(0) {
-                let is_original = stream.config().mirror.is_none()
-                    && message.header("Nats-Stream-Source").is_none();
-                *here.entry(text(&message.payload)).or_default() += usize::from(is_original);
-            }
-            for (payload, count) in here {
-                let most = copies.entry(payload).or_default();
-                *most = count.max(*most);
+            let leader = view.best().unwrap().stream;
+            // After power cuts, a follower can be the only one to have a message.
+            for replica in &view.replicas {
+                let mut here: BTreeMap<String, usize> = BTreeMap::new();
+                for message in replica.stream.store().iter_from(0) {
+                    if leader
+                        .store()
+                        .get(message.seq)
+                        .is_some_and(|other| other.payload != message.payload)
+                    {
+                        continue;
+                    }
+                    let is_original = leader.config().mirror.is_none()
+                        && message.header("Nats-Stream-Source").is_none();
+                    *here.entry(text(&message.payload)).or_default() += usize::from(is_original);
+                }
+                for (payload, count) in here {
+                    let most = copies.entry(payload).or_default();
+                    *most = count.max(*most);
+                }
             }
         }
         let at_first = World::new(world.topology().clone()).unwrap();
