@@ -1,0 +1,133 @@
+//! The difference between two runs, in words.
+
+use crate::console::capitalized;
+use crate::kernel::Span;
+use crate::view::base::format::{self, grouped};
+use crate::view::caption::describe_input;
+use crate::world::results::{Count, Measure, Results};
+use crate::world::what_if::{Remark, RemarkKind, Run};
+
+/// The number of differences that fit into a sentence.
+const CLAUSES: usize = 2;
+
+/// A count, as the subject of a sentence.
+pub(super) struct Topic {
+    pub(super) count: Count,
+    /// What is counted, in the singular.
+    noun: &'static str,
+    /// What is true of it, after "is" or "are".
+    state: &'static str,
+    /// The outcome of a run that has it; empty if it is no outcome of its own.
+    pub(super) outcome: &'static str,
+}
+
+const fn topic(count: Count, noun: &'static str, state: &'static str, outcome: &'static str) -> Topic {
+    Topic { count, noun, state, outcome }
+}
+
+/// The counts that are worth a sentence, the worst first.
+pub(super) static TOPICS: [Topic; 9] = [
+    topic(Count::Lost, "acknowledged message", "lost", "An acknowledged message was lost"),
+    topic(
+        Count::Unreachable,
+        "acknowledged message",
+        "only on unreachable servers",
+        "A message was only on unreachable servers",
+    ),
+    topic(Count::StoredTwice, "message", "stored twice", "A message was stored twice"),
+    topic(Count::ProcessedTwice, "message", "processed twice", "A message was processed twice"),
+    topic(Count::Rejected, "message", "rejected", "A message was rejected"),
+    topic(Count::Unanswered, "message", "left without an answer", "A message got no answer"),
+    topic(Count::StoredAnyway, "message", "stored without an ack", "A message was stored without an ack"),
+    topic(Count::DeliveredAgain, "message", "delivered again", "A message was delivered again"),
+    topic(Count::Acknowledged, "message", "acknowledged", ""),
+];
+
+/// One of the two runs, at its end.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Side<'a> {
+    pub(super) results: &'a Results,
+    pub(super) duration: Span,
+}
+
+/// Returns the sentence that says what matters most about a changed run: "With R1, …".
+pub(super) fn sentence(label: &str, [original, changed]: [Side<'_>; 2]) -> String {
+    let counts = TOPICS.iter().filter_map(|topic| {
+        let [was, is] = [original, changed].map(|side| side.results.count(topic.count));
+        (was != is).then(|| count_clause(topic, was, is))
+    });
+    let mut clauses: Vec<String> = counts.collect();
+    let same = if clauses.is_empty() { "the counts are the same, but " } else { "" };
+    clauses.extend(other_clauses(original, changed));
+    clauses.truncate(if same.is_empty() { CLAUSES } else { 1 });
+    let label = capitalized(label);
+    match clauses.as_slice() {
+        [] => format!("{label}, the results are the same."),
+        _ => format!("{label}, {same}{}.", clauses.join(", and ")),
+    }
+}
+
+fn count_clause(Topic { noun, state, .. }: &Topic, was: u64, is: u64) -> String {
+    let subject = match is {
+        0 => format!("no {noun} is"),
+        1 => format!("1 {noun} is"),
+        _ => format!("{} are", format::count(is, noun)),
+    };
+    let was = if was == 0 { "none".to_owned() } else { grouped(was) };
+    format!("{subject} {state} (originally {was})")
+}
+
+/// Returns the differences in times and in queues that are large enough to notice.
+fn other_clauses(original: Side<'_>, changed: Side<'_>) -> impl Iterator<Item = String> {
+    let sides = [original, changed];
+    let outage = sides.map(|side| side.results.longest_outage());
+    let outage = differs(outage, Span::millis(100)).then(|| match outage {
+        [was, Span::ZERO] => format!("there is no outage (originally {was})"),
+        [Span::ZERO, is] => format!("there is an outage of {is} (originally none)"),
+        [was, is] => format!("the longest outage lasts {is} (originally {was})"),
+    });
+    let latency = original.results.latency.zip(changed.results.latency);
+    let latency = latency.filter(|(was, is)| differs([*was, *is], Span::micros(500)));
+    let latency = latency.map(|(was, is)| format!("an ack takes {is} on average (originally {was})"));
+    let peak = |measure, what: &str| {
+        let [was, is] = sides.map(|side| side.results.peak(measure).unwrap_or(0.0).round() as u64);
+        (was != is).then(|| format!("{what} up to {} (originally {was})", format::count(is, "message")))
+    };
+    let [was, is] = sides.map(|side| side.duration);
+    let duration = was.0.abs_diff(is.0) >= Span::millis(300).0 && was.to_string() != is.to_string();
+    let duration = duration.then(|| format!("the run takes {is} (originally {was})"));
+    let (lag, backlog) =
+        (peak(Measure::TrueLag, "a mirror or source lacks"), peak(Measure::Backlog, "the backlog is"));
+    [outage, latency, lag, backlog, duration].into_iter().flatten()
+}
+
+/// Returns whether two times differ by a tenth, and by a least time.
+fn differs([a, b]: [Span; 2], least: Span) -> bool {
+    a.0.abs_diff(b.0) >= least.0.max(a.0.max(b.0) / 10)
+}
+
+/// Returns a sentence for each action that went another way, each once. Those that did not happen come first.
+pub(super) fn remarks(original: &Run, remarks: &[Remark]) -> Vec<String> {
+    let mut remarks: Vec<&Remark> = remarks.iter().collect();
+    remarks.sort_by_key(|remark| matches!(remark.kind, RemarkKind::Moved(_)));
+    let mut sentences: Vec<String> = Vec::new();
+    for remark in remarks {
+        let input = remark.action.and_then(|action| original.inputs.get(action));
+        let action = input.map_or_else(
+            || "A request of the setup".to_owned(),
+            |logged| format!("“{}”", describe_input(&logged.input)),
+        );
+        let sentence = match &remark.kind {
+            RemarkKind::Skipped(why) => format!("{action} no longer applies: {why}."),
+            RemarkKind::Failed(why) => format!("{action} fails: {why}."),
+            RemarkKind::Overridden => format!("{action} no longer changes this setting."),
+            RemarkKind::Moved(input) => {
+                format!("{action} becomes “{}”: the servers have other roles.", describe_input(input))
+            }
+        };
+        if !sentences.contains(&sentence) {
+            sentences.push(sentence);
+        }
+    }
+    sentences
+}

@@ -1,0 +1,56 @@
+//! What the page shows of a what-if, as plain data.
+
+/// The state of what-ifs.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct WhatIfModel {
+    /// The work under way.
+    pub progress: Option<Progress>,
+    /// The two runs that are compared.
+    pub pair: Option<PairModel>,
+    /// The outcomes of the seeds that were tried.
+    pub seeds: Option<SeedsModel>,
+    /// True if the user has gone on in a run of a pair, and their own session waits.
+    pub is_away: bool,
+}
+
+/// The progress of work that can be stopped.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Progress {
+    /// The work, in words.
+    pub what: String,
+    /// The part that is done, 0 to 100.
+    pub percent: u64,
+}
+
+/// Two runs that are compared.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PairModel {
+    /// The names of the original and of the changed run: "original", "with R1".
+    pub names: [String; 2],
+    /// The thing that was changed: "ORDERS". Empty if the name says it all.
+    pub subject: String,
+    /// True if the changed run is on the stage.
+    pub shows_changed: bool,
+    /// The difference, in one sentence.
+    pub sentence: String,
+    /// A sentence for each action that went another way.
+    pub remarks: Vec<String>,
+}
+
+/// The outcomes of a run with other seeds.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SeedsModel {
+    /// The heading: "100 other seeds, with R1".
+    pub title: String,
+    /// The outcomes that occurred, the worst first.
+    pub outcomes: Vec<SeedOutcome>,
+}
+
+/// An outcome, and how often it occurred.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SeedOutcome {
+    /// The sentence: "A message was lost in 23 of 100 runs."
+    pub sentence: String,
+    /// The seed of one such run.
+    pub seed: u64,
+}
