@@ -7,7 +7,7 @@
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
 //! `camera`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`, `inspect`, `lesson_panel`,
-//! `results`, `player`.
+//! `results`, `player`, `what_if`.
 
 pub mod actions;
 pub mod base;
@@ -24,6 +24,7 @@ pub mod query;
 pub mod results;
 pub mod shapes;
 pub mod stage;
+pub mod what_if;
 
 pub use base::entity::Entity;
 pub use base::palette::Token;

@@ -13,6 +13,7 @@ use crate::app::browser::theme::Theme;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::lesson_loader::LessonLoader;
 use crate::app::state::panels::Panels;
+use crate::app::what_if::{RunSwitch, WhatIfMenu};
 use crate::app::widgets::icon::Icon;
 use crate::app::widgets::popover::Popover;
 
@@ -27,11 +28,15 @@ pub(crate) fn Header(
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
     let LessonLoader { lesson, in_lesson, .. } = expect_context::<LessonLoader>();
-    let title = Memo::new(move |_| match in_lesson.get() {
+    let is_comparing = Memo::new(move |_| player.what_if.read().has_other_run());
+    let title = Memo::new(move |before: Option<&String>| match in_lesson.get() {
+        // The runs of a what-if have the title of the one that they repeat.
+        _ if is_comparing.get() && before.is_some() => before.cloned().unwrap_or_default(),
         true => lesson.get().map_or_else(|| "Lesson".to_owned(), |view| view.title.clone()),
         false => player.scene().map_or("Custom clusters", |scene| scene.title).to_owned(),
     });
-    let has_scene_menu = move || !embed && !in_lesson.get() && !player.presenting.get();
+    let has_scene_menu =
+        move || !embed && !in_lesson.get() && !player.presenting.get() && !is_comparing.get();
     let page_buttons = match embed {
         true => sandbox_link(player).into_any(),
         false => view! {
@@ -42,7 +47,7 @@ pub(crate) fn Header(
         .into_any(),
     };
     view! {
-        <header class="header workbar">
+        <header class="header workbar" class:comparing=is_comparing>
             <div class="header__place">
                 {(!embed).then(|| view! { <Brand/> })}
                 <h1 class:unseen=has_scene_menu>{title}</h1>
@@ -50,6 +55,7 @@ pub(crate) fn Header(
             </div>
             <div class="header__about">
                 {move || match in_lesson.get() {
+                    _ if is_comparing.get() => view! { <RunSwitch/> }.into_any(),
                     true => view! { <Steps lesson/> }.into_any(),
                     false => view! { <AboutScene/> }.into_any(),
                 }}
@@ -57,6 +63,7 @@ pub(crate) fn Header(
             <div class="header__menus">
                 <AddMenu/>
                 <FaultsMenu/>
+                <WhatIfMenu/>
             </div>
             <div class="header__page">{page_buttons}</div>
         </header>

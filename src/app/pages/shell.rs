@@ -7,6 +7,7 @@ use leptos_use_media_query::use_media_query;
 use wasm_bindgen::JsCast;
 
 use crate::view::PlayerCommand;
+use crate::view::what_if::WhatIf;
 
 use super::header::Header;
 use super::help::HelpDialog;
@@ -131,6 +132,10 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             KeyAction::Inspector => panels.inspector.update(|open| *open = !*open),
             KeyAction::Tab(tab) => panels.toggle_tab(tab),
             KeyAction::Actions => focus_first_action(),
+            KeyAction::SwitchRun if player.what_if.read_untracked().pair.is_some() => {
+                player.command_what_if(WhatIf::switch);
+            }
+            KeyAction::SwitchRun => popover::toggle("what-if"),
             KeyAction::Menu(class) => popover::toggle(class),
             KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
             KeyAction::Escape if player.presenting.get_untracked() => {

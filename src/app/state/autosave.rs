@@ -6,14 +6,18 @@ use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 use leptos_use_storage::use_session_storage;
 
+use crate::lesson::link::Link;
 use crate::view::SavedLesson;
 
 use super::handle::PlayerHandle;
 use super::panels::Panels;
 use super::session::{SavedSession, SessionStore};
+use crate::app::browser::url_options::is_revisit;
 
 /// The beginning of the key of a lesson's state, in the storage of the browser's tab. The address follows.
 const LESSON_KEY: &str = "windtunnel.lesson";
+/// The same for the two runs that are compared.
+const WHAT_IF_KEY: &str = "windtunnel.what-if";
 
 /// Saves the session of the sandbox from now on.
 pub(crate) fn session(player: PlayerHandle, panels: Panels, store: SessionStore) {
@@ -40,6 +44,23 @@ pub(crate) fn lesson(player: PlayerHandle) -> Option<SavedLesson> {
         }
     });
     saved.get_untracked()
+}
+
+/// Saves the two runs that are compared from now on. Returns the link to those to show: after a reload the
+/// saved one, else the one in the address.
+pub(crate) fn what_if(player: PlayerHandle, addressed: Option<&str>) -> Option<Link> {
+    let location = window().location();
+    let [query, fragment] = [location.search(), location.hash()].map(Result::unwrap_or_default);
+    let key = format!("{WHAT_IF_KEY}{query}{fragment}");
+    let (saved, save, _) = use_session_storage::<Option<String>, JsonSerdeCodec>(key);
+    // An empty text says that the comparison in the address was ended.
+    on_hidden(move || {
+        save.set(Some(player.pair_link().map(|link| link.encode()).unwrap_or_default()))
+    });
+    match saved.get_untracked().filter(|_| is_revisit()) {
+        Some(text) => Link::decode_saved(&text).ok(),
+        None => Link::decode(addressed?).ok(),
+    }
 }
 
 /// Calls a function whenever the page is hidden or left: on a phone, a page in the background may end

@@ -26,6 +26,8 @@ pub(crate) enum KeyAction {
     Inspector,
     /// Opens or closes a tab of the drawer.
     Tab(DrawerTab),
+    /// Puts the other run of a what-if on the stage.
+    SwitchRun,
     /// Closes what is open, and selects nothing.
     Escape,
 }
@@ -98,6 +100,13 @@ pub(crate) static BINDINGS: &[Binding] = &[
     key("m", false, "M", "Actions for what is selected", KeyAction::Actions),
     key("a", false, "A", "Add something", Menu("add")),
     key("f", false, "F", "Faults", Menu("fault-list")),
+    key(
+        "w",
+        false,
+        "W",
+        "What if…; while two runs are compared, switch between them",
+        KeyAction::SwitchRun,
+    ),
     key("p", false, "P", "Present: fill the screen, for a talk", KeyAction::Present),
     key("1", false, "1", "About this scene; in a talk, the lesson's text", KeyAction::Text),
     key("2", false, "2", "In a talk: show or hide the inspector", KeyAction::Inspector),

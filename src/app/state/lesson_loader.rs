@@ -77,6 +77,15 @@ impl LessonLoader {
                 loading.set(false);
             });
         });
+        // Two runs that were compared come back in front of the lesson, so they wait for it.
+        let mut pair = autosave::what_if(player, options.state.as_deref());
+        Effect::new(move || {
+            if let Some(link) = pair.take_if(|_| !loading.get()) {
+                untrack(|| {
+                    player.command_what_if(|what_if, stage| what_if.open_link(stage, &link))
+                });
+            }
+        });
         this
     }
 

@@ -29,6 +29,12 @@ impl Player {
         self.playback.timeline().inputs()
     }
 
+    /// Returns the first and the last position of the current branch.
+    pub fn positions(&self) -> (u64, u64) {
+        let history = self.playback.timeline().history();
+        (history.start_position(), history.end_position())
+    }
+
     /// Returns the lesson that is played.
     pub fn playthrough(&self) -> Option<&Playthrough> {
         self.playback.lesson().playthrough()

@@ -21,7 +21,12 @@ pub(super) struct Topic {
     pub(super) outcome: &'static str,
 }
 
-const fn topic(count: Count, noun: &'static str, state: &'static str, outcome: &'static str) -> Topic {
+const fn topic(
+    count: Count,
+    noun: &'static str,
+    state: &'static str,
+    outcome: &'static str,
+) -> Topic {
     Topic { count, noun, state, outcome }
 }
 
@@ -38,7 +43,12 @@ pub(super) static TOPICS: [Topic; 9] = [
     topic(Count::ProcessedTwice, "message", "processed twice", "A message was processed twice"),
     topic(Count::Rejected, "message", "rejected", "A message was rejected"),
     topic(Count::Unanswered, "message", "left without an answer", "A message got no answer"),
-    topic(Count::StoredAnyway, "message", "stored without an ack", "A message was stored without an ack"),
+    topic(
+        Count::StoredAnyway,
+        "message",
+        "stored without an ack",
+        "A message was stored without an ack",
+    ),
     topic(Count::DeliveredAgain, "message", "delivered again", "A message was delivered again"),
     topic(Count::Acknowledged, "message", "acknowledged", ""),
 ];
@@ -88,16 +98,20 @@ fn other_clauses(original: Side<'_>, changed: Side<'_>) -> impl Iterator<Item = 
     });
     let latency = original.results.latency.zip(changed.results.latency);
     let latency = latency.filter(|(was, is)| differs([*was, *is], Span::micros(500)));
-    let latency = latency.map(|(was, is)| format!("an ack takes {is} on average (originally {was})"));
+    let latency =
+        latency.map(|(was, is)| format!("an ack takes {is} on average (originally {was})"));
     let peak = |measure, what: &str| {
         let [was, is] = sides.map(|side| side.results.peak(measure).unwrap_or(0.0).round() as u64);
-        (was != is).then(|| format!("{what} up to {} (originally {was})", format::count(is, "message")))
+        (was != is)
+            .then(|| format!("{what} up to {} (originally {was})", format::count(is, "message")))
     };
     let [was, is] = sides.map(|side| side.duration);
     let duration = was.0.abs_diff(is.0) >= Span::millis(300).0 && was.to_string() != is.to_string();
     let duration = duration.then(|| format!("the run takes {is} (originally {was})"));
-    let (lag, backlog) =
-        (peak(Measure::TrueLag, "a mirror or source lacks"), peak(Measure::Backlog, "the backlog is"));
+    let (lag, backlog) = (
+        peak(Measure::TrueLag, "a mirror or source lacks"),
+        peak(Measure::Backlog, "the backlog is"),
+    );
     [outage, latency, lag, backlog, duration].into_iter().flatten()
 }
 
@@ -122,7 +136,10 @@ pub(super) fn remarks(original: &Run, remarks: &[Remark]) -> Vec<String> {
             RemarkKind::Failed(why) => format!("{action} fails: {why}."),
             RemarkKind::Overridden => format!("{action} no longer changes this setting."),
             RemarkKind::Moved(input) => {
-                format!("{action} becomes “{}”: the servers have other roles.", describe_input(input))
+                format!(
+                    "{action} becomes “{}”: the servers have other roles.",
+                    describe_input(input)
+                )
             }
         };
         if !sentences.contains(&sentence) {

@@ -100,7 +100,9 @@ impl Job {
 
     /// Returns a link to the pair that it leads to, if any.
     pub(super) fn link(&self) -> Option<Link> {
-        let Goal::Compare { change, shows_changed, position } = self.goal.clone() else { return None };
+        let Goal::Compare { change, shows_changed, position } = self.goal.clone() else {
+            return None;
+        };
         let mut link = self.source.link();
         link.what_if = Some(LinkedWhatIf { change, shows_changed, position });
         Some(link)

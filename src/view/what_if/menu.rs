@@ -47,7 +47,8 @@ pub struct MenuChoice {
 pub(super) fn build(source: Option<&Source>) -> WhatIfMenu {
     let Some(Source { run, .. }) = source else { return WhatIfMenu::default() };
     let row = |kind: &&'static ChangeKind| {
-        let targets: Vec<_> = kind.offers(run).into_iter().map(|one| target(kind, run, one)).collect();
+        let targets: Vec<_> =
+            kind.offers(run).into_iter().map(|one| target(kind, run, one)).collect();
         let (title, takes_text) = (kind.title, kind.parse.is_some());
         (!targets.is_empty()).then_some(MenuRow { kind: kind.name, title, takes_text, targets })
     };

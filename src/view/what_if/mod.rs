@@ -116,7 +116,8 @@ impl WhatIf {
         let Some(pair) = &mut self.pair else { return };
         let world = stage.player.world();
         let is_at_end = stage.player.is_restoring() || world.position() >= pair.shown().run.end;
-        let seek = if is_at_end { PlayerCommand::Last } else { PlayerCommand::SeekTime(world.now()) };
+        let seek =
+            if is_at_end { PlayerCommand::Last } else { PlayerCommand::SeekTime(world.now()) };
         pair.switch(stage);
         // One that is still being replayed goes to its end.
         if !stage.player.is_restoring() {
@@ -189,7 +190,8 @@ impl WhatIf {
     /// or the original run.
     pub fn parked(&self) -> Option<(&SceneRef, &Player)> {
         let lesson = self.home.as_ref().filter(|home| home.player.playthrough().is_some());
-        let original = self.pair.as_ref().filter(|pair| pair.shows_changed).map(|pair| &pair.hidden);
+        let original =
+            self.pair.as_ref().filter(|pair| pair.shows_changed).map(|pair| &pair.hidden);
         lesson.or(original).map(|parked| (&parked.scene, &parked.player))
     }
 
@@ -206,7 +208,12 @@ impl WhatIf {
         self.job = job.inspect_err(|why| report(stage, why)).ok();
     }
 
-    fn continue_job(&mut self, stage: &mut OnStage<'_>, job: Job, steps: u32) -> Result<(), String> {
+    fn continue_job(
+        &mut self,
+        stage: &mut OnStage<'_>,
+        job: Job,
+        steps: u32,
+    ) -> Result<(), String> {
         let next_seed = self.tally.as_ref().and_then(Tally::next_change);
         let (source, goal, script, repeated) = match job.work(steps, next_seed.as_ref())? {
             job::Outcome::Working(job) => {

@@ -13,6 +13,13 @@ pub struct WhatIfModel {
     pub is_away: bool,
 }
 
+impl WhatIfModel {
+    /// Returns whether the stage may show another run than the user's own.
+    pub const fn has_other_run(&self) -> bool {
+        self.pair.is_some() || self.is_away
+    }
+}
+
 /// The progress of work that can be stopped.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Progress {

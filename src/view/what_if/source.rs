@@ -30,12 +30,17 @@ impl Source {
     /// much was shown: "what if it were R1?" can be asked at any time.
     pub(super) fn of_player(scene: &SceneRef, player: &Player) -> Result<Self, String> {
         let lesson = player.playthrough().map(|play| play.lesson());
-        let has_left = || player.link(scene.clone()).lesson.is_some_and(|place| place.left.is_some());
-        if let Some(demonstration) = lesson.filter(|one| one.file.starts_with(DEMOS) && !has_left()) {
+        let has_left =
+            || player.link(scene.clone()).lesson.is_some_and(|place| place.left.is_some());
+        if let Some(demonstration) = lesson.filter(|one| one.file.starts_with(DEMOS) && !has_left())
+        {
             let run = Autoplay::whole_run(demonstration).map_err(|why| why.to_string())?;
             return Ok(Self::new(ORIGINAL.to_owned(), run));
         }
-        Self::of_link(&Link::up_to(scene.clone(), player.inputs(), player.end_position()))
+        match player.positions() {
+            (start, end) if start == end => Err("Nothing has happened yet.".to_owned()),
+            (_, end) => Self::of_link(&Link::up_to(scene.clone(), player.inputs(), end)),
+        }
     }
 
     pub(super) fn of_link(link: &Link) -> Result<Self, String> {

@@ -7,6 +7,7 @@ mod learner;
 mod random;
 mod typed;
 mod ways;
+mod what_if;
 
 use std::fs;
 use std::path::Path;

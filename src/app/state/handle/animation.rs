@@ -41,6 +41,7 @@ impl PlayerHandle {
 
     /// Publishes the player's state, and starts the animation loop if there is something to play.
     pub(super) fn refresh(self) {
+        self.refresh_what_if();
         let mut start = false;
         self.state.update_value(|state| {
             self.publish(state);

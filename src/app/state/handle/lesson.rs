@@ -42,7 +42,9 @@ impl PlayerHandle {
 
     /// Returns the state of the lesson for a reload; none outside lessons.
     pub(crate) fn save_lesson(self) -> Option<SavedLesson> {
-        self.state.with_value(|state| state.player.save_lesson())
+        self.state.with_value(|state| {
+            state.what_if.parked().map_or(&state.player, |(_, player)| player).save_lesson()
+        })
     }
 
     /// Resumes the lesson of a shared session, at its place or beside it.

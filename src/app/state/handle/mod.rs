@@ -4,6 +4,7 @@ mod animation;
 mod console;
 mod lesson;
 mod results;
+mod what_if;
 
 use std::sync::Arc;
 
@@ -18,6 +19,7 @@ use crate::view::actions::run_until;
 use crate::view::actions::table::MenuAction;
 use crate::view::query::calls::Calls;
 use crate::view::query::files::{self, FilePanel};
+use crate::view::what_if::{WhatIf, WhatIfModel};
 use crate::view::{Entity, Player, PlayerCommand, ViewModel};
 use crate::world::scenes::{self, Scene};
 use crate::world::{Input, TopologyError};
@@ -40,6 +42,10 @@ struct PlayerState {
     preparing: bool,
     /// The number of wire views on the page.
     wire_views: u32,
+    /// The runs that are not on the stage.
+    what_if: WhatIf,
+    /// True while a run is being repeated.
+    working: bool,
 }
 
 /// A handle to the player, for every component.
@@ -47,6 +53,8 @@ struct PlayerState {
 pub(crate) struct PlayerHandle {
     /// The view model to draw.
     pub(crate) model: RwSignal<Arc<ViewModel>>,
+    /// The state of *What if…*.
+    pub(crate) what_if: RwSignal<WhatIfModel>,
     /// The number of changes of the console's output.
     pub(crate) console_version: RwSignal<u64>,
     /// True if motion is reduced.
@@ -75,9 +83,11 @@ impl PlayerHandle {
         player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
         let model = RwSignal::new(Arc::new(player.view_model()));
         let (last_ms, looping, preparing) = (None, false, false);
-        let state = PlayerState { scene, player, last_ms, looping, preparing, wire_views: 0 };
+        let (what_if, working) = (WhatIf::default(), false);
+        let state = PlayerState { scene, player, last_ms, looping, preparing, wire_views: 0, what_if, working };
         Ok(Self {
             model,
+            what_if: RwSignal::default(),
             console_version: RwSignal::new(0),
             reduced_motion: RwSignal::new(reduced_motion),
             presenting: RwSignal::new(was_presenting().unwrap_or(options.present)),
@@ -101,6 +111,7 @@ impl PlayerHandle {
         player.dispatch(PlayerCommand::SetReducedMotion(self.reduced_motion.get_untracked()));
         self.state.update_value(|state| {
             player.dispatch(PlayerCommand::SetHints(state.player.hints()));
+            state.what_if = WhatIf::default();
             state.scene = scene;
             state.player = player;
         });
@@ -110,11 +121,18 @@ impl PlayerHandle {
     /// Returns the session as a link with everything that follows this moment, and the position of this
     /// moment. None in a lesson, which is saved by itself.
     pub(crate) fn session(self) -> Option<(Link, u64)> {
-        self.state.with_value(|state| state.player.save(state.scene.clone()))
+        self.state.with_value(|state| {
+            let (scene, player) = state.what_if.parked().unwrap_or((&state.scene, &state.player));
+            player.save(scene.clone())
+        })
     }
 
     /// Begins the scene again; nothing of the session is left.
     pub(crate) fn restart(self) {
+        self.command_what_if(WhatIf::end);
+        if self.model.read_untracked().lesson.is_some() {
+            return;
+        }
         let link = self.state.with_value(|state| state.player.link(state.scene.clone()));
         if let Ok(world) = link.world() {
             self.replace_player(link.scene, Player::new(world));
@@ -128,7 +146,8 @@ impl PlayerHandle {
 
     /// Returns the text of a link to the current moment.
     pub(crate) fn share_link(self) -> String {
-        self.state.with_value(|state| state.player.link(state.scene.clone())).encode()
+        let own = || self.state.with_value(|state| state.player.link(state.scene.clone()));
+        self.pair_link().unwrap_or_else(own).encode()
     }
 
     /// Returns the text of a link to the beginning of this branch, with everything that follows; none in a

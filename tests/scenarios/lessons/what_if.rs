@@ -1,0 +1,93 @@
+//! What-ifs of lessons and demonstrations.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use windtunnel::lesson::link::SceneRef;
+use windtunnel::lesson::{Autoplay, Lesson};
+use windtunnel::view::Player;
+use windtunnel::view::what_if::{OnStage, PairModel, WhatIf};
+use windtunnel::world::what_if::{Repeat, Study};
+
+/// Returns the lessons in a folder.
+fn all_in(folder: &str) -> Vec<Arc<Lesson>> {
+    let entries = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap();
+    let mut paths: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
+    paths.retain(|path| path.extension().is_some_and(|end| end == "md"));
+    paths.sort();
+    let read = |path: &Path| {
+        let file = format!("{folder}/{}", path.file_name().unwrap().to_string_lossy());
+        Arc::new(Lesson::parse(&file, &fs::read_to_string(path).unwrap()).unwrap())
+    };
+    paths.iter().map(|path| read(path)).collect()
+}
+
+/// Chooses each ready value for the first thing of each row, at the beginning of a demonstration.
+fn answers(lesson: &Arc<Lesson>) -> Vec<PairModel> {
+    let mut scene = SceneRef::Own(Box::new(lesson.initial_topology().unwrap()));
+    let mut player = Player::for_lesson(Arc::clone(lesson)).unwrap();
+    let mut what_if = WhatIf::default();
+    let rows = what_if.menu(&scene, &player).rows;
+    let mut stage = OnStage { scene: &mut scene, player: &mut player, reduced_motion: true };
+    let choices = rows.into_iter().flat_map(|mut row| row.targets.remove(0).choices);
+    let answer = |change| {
+        what_if.choose(&mut stage, change);
+        while what_if.work(&mut stage, 1_000) {}
+        let pair = what_if.model().pair.unwrap();
+        what_if.end(&mut stage);
+        assert!(stage.player.playthrough().is_some(), "the demonstration is back");
+        pair
+    };
+    choices.map(|choice| choice.change).map(answer).collect()
+}
+
+#[test]
+fn without_a_change_every_lesson_and_demonstration_has_the_same_digest() {
+    for lesson in ["lessons", "demos"].into_iter().flat_map(all_in) {
+        let mut autoplay = Autoplay::new(&lesson).unwrap();
+        while autoplay.advance(&mut |_| {}) {}
+        let script = Study::new(Autoplay::whole_run(&lesson).unwrap()).unwrap().finish();
+        let repeated = Repeat::new(Arc::new(script), None).unwrap().finish();
+        assert_eq!(
+            repeated.world.digest(),
+            autoplay.history().cursor().digest(),
+            "{}",
+            lesson.file
+        );
+        assert_eq!(repeated.remarks, [], "{}", lesson.file);
+    }
+}
+
+/// Demonstrations, each with the beginning of an answer.
+const ANSWERS: &[(&str, &str)] = &[
+    ("power-cut", "With sync_interval always, no acknowledged message is lost (originally 3)"),
+    ("power-cut", "With memory storage, 7 acknowledged messages are lost (originally 3)"),
+    ("power-cut", "Without the fault, no acknowledged message is lost (originally 3)"),
+    ("duplicate-after-a-timeout", "With message IDs, no message is stored twice (originally 1)"),
+    (
+        "duplicate-after-a-timeout",
+        "Without message IDs, 2 messages are stored twice (originally 1)",
+    ),
+    (
+        "leader-dies-before-the-ack",
+        "With R1, 1 acknowledged message is only on unreachable servers",
+    ),
+    ("region-goes-dark", "With 500 ms, the counts are the same, but"),
+];
+
+#[test]
+fn the_demonstrations_answer_what_if() {
+    let mut all = Vec::new();
+    for lesson in all_in("demos") {
+        for pair in answers(&lesson) {
+            println!("{}: {} {:?}", lesson.file, pair.sentence, pair.remarks);
+            all.push((Arc::clone(&lesson.file), pair.sentence));
+        }
+    }
+    for (name, answer) in ANSWERS {
+        let has =
+            all.iter().any(|(file, sentence)| file.contains(name) && sentence.starts_with(answer));
+        assert!(has, "{name}: {answer}");
+    }
+}
