@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { assertAccessible, assertClean, launch, newPage, started } from "./support/browser.mjs";
+import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
 
 let host;
@@ -33,11 +33,11 @@ async function openMenu(demo) {
 test("two clicks compare a demonstration with R1; a key switches, and a reload keeps the pair", async () => {
   const { page, problems, close } = await openMenu("leader-dies-before-the-ack");
   await button(page, "R1").waitFor();
-  await assertAccessible(page, "the menu");
+  assert.deepEqual(await accessibilityFindings(page), [], "the menu");
   await button(page, "R1").click();
   await shown(page, "with R1");
   assert.match(await page.getByTestId("difference").innerText(), /only on unreachable servers/);
-  await assertAccessible(page, "the pair");
+  assert.deepEqual(await accessibilityFindings(page), [], "the pair");
   await page.keyboard.press("w");
   await shown(page, "original");
   await page.reload();

@@ -12,6 +12,7 @@ use crate::app::panels::wire::Wire;
 use crate::app::results::ResultsTab;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::panels::{DrawerTab, Panels};
+use crate::app::what_if::WhatIfSummary;
 use crate::app::widgets::icon::Icon;
 
 /// The least and the greatest height of a tab's contents, in percent of the window's.
@@ -45,7 +46,7 @@ pub(super) fn Drawer(
         panels.height.get().unwrap_or(usual)
     });
     let contents = move |tab| match tab {
-        DrawerTab::Results => view! { <ResultsTab/> }.into_any(),
+        DrawerTab::Results => view! { <WhatIfSummary/><ResultsTab/> }.into_any(),
         DrawerTab::Sequence => {
             view! { <div class="diagram" node_ref=diagram><Diagram/></div> }.into_any()
         }
