@@ -64,9 +64,7 @@ impl Tab {
     }
 
     fn go(self, run: usize, target: Target) {
-        if run != self.runs.read_untracked().on_stage {
-            return;
-        }
+        self.player.show_run(run);
         self.player.dispatch(match target {
             Target::Position(position) => PlayerCommand::SeekPosition(position),
             Target::Time(at) => PlayerCommand::SeekTime(at),

@@ -1,23 +1,41 @@
-//! The runs whose results are shown.
+//! The runs whose results are shown: the one on the stage, or the two that are compared.
 
 use leptos::prelude::*;
 
 use crate::kernel::Time;
 use crate::view::results::Runs;
+use crate::view::what_if::{PairModel, WhatIf};
 
 use super::{PlayerHandle, PlayerState};
 
 impl PlayerHandle {
     /// Returns the results. Not for every frame.
     pub(crate) fn results(self) -> Runs {
-        self.state.with_value(|PlayerState { player, .. }| {
-            let all = vec![("this run".to_owned(), player.world().results())];
-            Runs { all, on_stage: 0, cursor: player.world().now(), reached: player.reached() }
+        let on_stage = self.run_on_stage();
+        self.state.with_value(|PlayerState { player, what_if, .. }| {
+            let all = match what_if.results() {
+                Some(pair) => pair.map(|(name, results)| (name.to_owned(), results.clone())).into(),
+                None => vec![("this run".to_owned(), player.world().results())],
+            };
+            Runs { all, on_stage, cursor: player.world().now(), reached: player.reached() }
         })
     }
 
     /// Returns a value that changes whenever the results do.
-    pub(crate) fn results_version(self) -> (u64, Time) {
-        self.state.with_value(|state| (state.player.world().digest(), state.player.world().now()))
+    pub(crate) fn results_version(self) -> (u64, Time, Option<PairModel>) {
+        let pair = self.what_if.read_untracked().pair.clone();
+        self.state
+            .with_value(|state| (state.player.world().digest(), state.player.world().now(), pair))
+    }
+
+    /// Puts one of the two runs that are compared on the stage.
+    pub(crate) fn show_run(self, run: usize) {
+        if run != self.run_on_stage() {
+            self.command_what_if(WhatIf::switch);
+        }
+    }
+
+    fn run_on_stage(self) -> usize {
+        self.what_if.read_untracked().pair.as_ref().map_or(0, |pair| pair.shows_changed.into())
     }
 }
