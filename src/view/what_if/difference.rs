@@ -4,11 +4,14 @@ use crate::console::capitalized;
 use crate::kernel::Span;
 use crate::view::base::format::{self, grouped};
 use crate::view::caption::describe_input;
+use crate::world::World;
 use crate::world::results::{Count, Measure, Results};
-use crate::world::what_if::{Remark, RemarkKind, Run};
+use crate::world::what_if::{Change, Remark, RemarkKind, Run};
 
 /// The number of differences that fit into a sentence.
 const CLAUSES: usize = 2;
+/// The least difference in publish latency that is told. Less comes from which server an app talks to.
+const LEAST_LATENCY: Span = Span::millis(1);
 
 /// A count, as the subject of a sentence.
 pub(super) struct Topic {
@@ -56,25 +59,66 @@ pub(super) static TOPICS: [Topic; 9] = [
 /// One of the two runs, at its end.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Side<'a> {
+    pub(super) world: &'a World,
     pub(super) results: &'a Results,
+    /// The time until its last action had its effects.
     pub(super) duration: Span,
 }
 
 /// Returns the sentence that says what matters most about a changed run: "With R1, …".
-pub(super) fn sentence(label: &str, [original, changed]: [Side<'_>; 2]) -> String {
+pub(super) fn sentence(change: &Change, sides: [Side<'_>; 2], remarks: &[Remark]) -> String {
     let counts = TOPICS.iter().filter_map(|topic| {
-        let [was, is] = [original, changed].map(|side| side.results.count(topic.count));
+        let [was, is] = sides.map(|side| side.results.count(topic.count));
         (was != is).then(|| count_clause(topic, was, is))
     });
     let mut clauses: Vec<String> = counts.collect();
-    let same = if clauses.is_empty() { "the counts are the same, but " } else { "" };
-    clauses.extend(other_clauses(original, changed));
-    clauses.truncate(if same.is_empty() { CLAUSES } else { 1 });
-    let label = capitalized(label);
-    match clauses.as_slice() {
-        [] => format!("{label}, the results are the same."),
-        _ => format!("{label}, {same}{}.", clauses.join(", and ")),
+    let has_same_counts = clauses.is_empty();
+    if let Some(clause) = leader_clause(sides) {
+        clauses.insert(clauses.len().min(1), clause);
     }
+    clauses.extend(failure_clause(remarks));
+    clauses.extend(other_clauses(sides));
+    if clauses.is_empty() {
+        clauses.extend(duration_clause(sides));
+    }
+    clauses.truncate(CLAUSES);
+    // That a slow link does not slow the publishers down is an answer, too.
+    let [was, is] = sides.map(|side| side.results.latency);
+    let is_as_fast = was.zip(is).is_some_and(|(was, is)| !differs([was, is], LEAST_LATENCY));
+    let same = match change.kind == "latency" && is_as_fast {
+        true => "the counts and the publish latency are the same",
+        false => "the counts are the same",
+    };
+    let (label, text) = (capitalized(&change.label()), clauses.join(", and "));
+    match (has_same_counts, clauses.is_empty()) {
+        (_, true) => format!("{label}, {same}."),
+        (true, _) => format!("{label}, {same}, but {text}."),
+        _ => format!("{label}, {text}."),
+    }
+}
+
+/// Names a stream that has a leader at the end of the original run only.
+fn leader_clause([original, changed]: [Side<'_>; 2]) -> Option<String> {
+    let streams = changed.world.streams();
+    let stream = streams.iter().find(|view| {
+        let was = original.world.stream(view.cluster, view.name);
+        view.leader().is_none() && was.is_some_and(|was| was.leader().is_some())
+    })?;
+    Some(format!("{} ends without a leader", stream.name))
+}
+
+fn failure_clause(remarks: &[Remark]) -> Option<String> {
+    match remarks.iter().filter(|remark| matches!(remark.kind, RemarkKind::Failed(_))).count() {
+        0 => None,
+        1 => Some("1 request fails".to_owned()),
+        many => Some(format!("{many} requests fail")),
+    }
+}
+
+fn duration_clause(sides: [Side<'_>; 2]) -> Option<String> {
+    let [was, is] = sides.map(|side| side.duration);
+    differs([was, is], Span::millis(300))
+        .then(|| format!("it is all over after {is} (originally {was})"))
 }
 
 fn count_clause(Topic { noun, state, .. }: &Topic, was: u64, is: u64) -> String {
@@ -88,8 +132,8 @@ fn count_clause(Topic { noun, state, .. }: &Topic, was: u64, is: u64) -> String 
 }
 
 /// Returns the differences in times and in queues that are large enough to notice.
-fn other_clauses(original: Side<'_>, changed: Side<'_>) -> impl Iterator<Item = String> {
-    let sides = [original, changed];
+fn other_clauses(sides: [Side<'_>; 2]) -> impl Iterator<Item = String> {
+    let [original, changed] = sides;
     let outage = sides.map(|side| side.results.longest_outage());
     let outage = differs(outage, Span::millis(100)).then(|| match outage {
         [was, Span::ZERO] => format!("there is no outage (originally {was})"),
@@ -97,22 +141,19 @@ fn other_clauses(original: Side<'_>, changed: Side<'_>) -> impl Iterator<Item = 
         [was, is] => format!("the longest outage lasts {is} (originally {was})"),
     });
     let latency = original.results.latency.zip(changed.results.latency);
-    let latency = latency.filter(|(was, is)| differs([*was, *is], Span::micros(500)));
+    let latency = latency.filter(|(was, is)| differs([*was, *is], LEAST_LATENCY));
     let latency =
-        latency.map(|(was, is)| format!("an ack takes {is} on average (originally {was})"));
-    let peak = |measure, what: &str| {
+        latency.map(|(was, is)| format!("a publish takes {is} on average (originally {was})"));
+    let peak = |measure, what: &str, none: &str| {
         let [was, is] = sides.map(|side| side.results.peak(measure).unwrap_or(0.0).round() as u64);
-        (was != is)
-            .then(|| format!("{what} up to {} (originally {was})", format::count(is, "message")))
+        (was != is).then(|| match is {
+            0 => format!("{none} (originally up to {})", format::count(was, "message")),
+            _ => format!("{what} up to {} (originally {was})", format::count(is, "message")),
+        })
     };
-    let [was, is] = sides.map(|side| side.duration);
-    let duration = was.0.abs_diff(is.0) >= Span::millis(300).0 && was.to_string() != is.to_string();
-    let duration = duration.then(|| format!("the run takes {is} (originally {was})"));
-    let (lag, backlog) = (
-        peak(Measure::TrueLag, "a mirror or source lacks"),
-        peak(Measure::Backlog, "the backlog is"),
-    );
-    [outage, latency, lag, backlog, duration].into_iter().flatten()
+    let lag = peak(Measure::TrueLag, "a mirror or source lacks", "no mirror or source is behind");
+    let backlog = peak(Measure::Backlog, "the backlog is", "there is no backlog");
+    [outage, latency, lag, backlog].into_iter().flatten()
 }
 
 /// Returns whether two times differ by a tenth, and by a least time.

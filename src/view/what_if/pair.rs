@@ -72,14 +72,14 @@ impl Pair {
     ) -> Result<Self, String> {
         let results = [script.world.results(), repeated.world.results()];
         let sides = [
-            Side { results: &results[0], duration: script.duration },
-            Side { results: &results[1], duration: repeated.duration },
+            Side { world: &script.world, results: &results[0], duration: script.duration },
+            Side { world: &repeated.world, results: &results[1], duration: repeated.duration },
         ];
         let model = PairModel {
             names: [original.name.clone(), change.label()],
             subject: change.subject(&script.run),
             shows_changed: false,
-            sentence: difference::sentence(&change.label(), sides),
+            sentence: difference::sentence(&change, sides, &repeated.remarks),
             remarks: difference::remarks(&script.run, &repeated.remarks),
         };
         let changed = Source::new(change.label(), repeated.run);

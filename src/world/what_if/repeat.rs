@@ -51,7 +51,8 @@ pub struct Repeated {
     pub run: Run,
     /// The world at its end.
     pub world: World,
-    /// The time from its beginning to its end.
+    /// The time from its beginning until it came to what the original ends with. If that is sooner than
+    /// in the original, the run goes on.
     pub duration: Span,
     /// The actions that went another way, in order.
     pub remarks: Vec<Remark>,
@@ -158,7 +159,7 @@ impl Repeat {
         self.remarks.sort_by_key(|remark| remark.action);
         let world = self.walk.world;
         let run = Run { topology: self.plan.topology, inputs: self.inputs, end: world.position() };
-        Repeated { run, duration: world.now().since(self.start), world, remarks: self.remarks }
+        Repeated { run, duration: self.due.since(self.start), world, remarks: self.remarks }
     }
 
     fn cue(&self) -> &Cue {
@@ -201,6 +202,7 @@ impl Repeat {
         scout.events.retain(|awaited| awaited.times > 0);
         if scout.calls.len() + scout.events.len() < missing {
             self.walk = scout.walk.clone();
+            self.due = self.due.max(self.walk.world.now());
         }
         if scout.calls.is_empty() && scout.events.is_empty() {
             self.scout = None;

@@ -73,7 +73,18 @@ const ANSWERS: &[(&str, &str)] = &[
         "leader-dies-before-the-ack",
         "With R1, 1 acknowledged message is only on unreachable servers",
     ),
-    ("region-goes-dark", "With 500 ms, the counts are the same, but"),
+    ("region-goes-dark", "With 500 ms, the counts and the publish latency are the same, but"),
+    ("region-goes-dark", "Without the fault, the counts are the same, but no mirror or source is"),
+    ("split-brain", "With 500 ms, the counts are the same, but a publish takes 1 s on average"),
+    ("quorum-lost", "With R1, the counts are the same, but 1 request fails"),
+    (
+        "quorum-lost",
+        "With R2, 1 message is left without an answer (originally none), and ORDERS ends",
+    ),
+    (
+        "worker-dies",
+        "With an ack wait of 5 s, the counts are the same, but it is all over after 7 s",
+    ),
 ];
 
 #[test]

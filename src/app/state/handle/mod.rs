@@ -84,7 +84,16 @@ impl PlayerHandle {
         let model = RwSignal::new(Arc::new(player.view_model()));
         let (last_ms, looping, preparing) = (None, false, false);
         let (what_if, working) = (WhatIf::default(), false);
-        let state = PlayerState { scene, player, last_ms, looping, preparing, wire_views: 0, what_if, working };
+        let state = PlayerState {
+            scene,
+            player,
+            last_ms,
+            looping,
+            preparing,
+            wire_views: 0,
+            what_if,
+            working,
+        };
         Ok(Self {
             model,
             what_if: RwSignal::default(),
