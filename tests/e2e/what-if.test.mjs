@@ -25,7 +25,7 @@ async function openMenu(demo) {
   const opened = await newPage(browser, host.origin, { reducedMotion: "reduce" });
   await opened.page.goto(`${host.url}?lesson=demos/${demo}`);
   await started(opened.page);
-  await opened.page.locator(".work:not(.loading)").waitFor();
+  await opened.page.locator(".workspace:not(.loading)").waitFor();
   await opened.page.getByText("What if…", { exact: true }).click();
   return opened;
 }
