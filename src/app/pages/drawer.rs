@@ -21,6 +21,8 @@ const HEIGHTS: (u8, u8) = (12, 70);
 const USUAL_HEIGHT: u8 = 30;
 /// The same where there is little room: in a small window, or beside a lesson.
 const LOW_HEIGHT: u8 = 23;
+/// The same with the answer to a what-if above the results.
+const TALL_HEIGHT: u8 = 36;
 /// The change of the height by an arrow key.
 const KEY_STEP: f64 = 5.0;
 
@@ -40,9 +42,14 @@ pub(super) fn Drawer(
         }
     });
     let in_lesson = Memo::new(move |_| player.model.read().lesson.is_some());
+    let has_answer = Memo::new(move |_| player.what_if.read().has_answer());
     let height = Memo::new(move |_| {
         let beside_task = in_lesson.get() && open.get() == Some(DrawerTab::Console);
-        let usual = if screen.is_small() || beside_task { LOW_HEIGHT } else { USUAL_HEIGHT };
+        let usual = match open.get() {
+            _ if screen.is_small() || beside_task => LOW_HEIGHT,
+            Some(DrawerTab::Results) if has_answer.get() => TALL_HEIGHT,
+            _ => USUAL_HEIGHT,
+        };
         panels.height.get().unwrap_or(usual)
     });
     let contents = move |tab| match tab {

@@ -14,6 +14,11 @@ pub struct WhatIfModel {
 }
 
 impl WhatIfModel {
+    /// Returns whether there is an answer to show, or one is being worked out.
+    pub const fn has_answer(&self) -> bool {
+        self.progress.is_some() || self.pair.is_some() || self.seeds.is_some()
+    }
+
     /// Returns whether the stage may show another run than the user's own.
     pub const fn has_other_run(&self) -> bool {
         self.pair.is_some() || self.is_away
