@@ -213,10 +213,10 @@ fn a_summary_tells_what_is_wrong() {
     let mut player = Player::new(clusters.world);
     let said = |player: &mut Player, n: usize| player.view_model().stage.clusters[n].a11y.clone();
     assert!(said(&mut player, 2).contains("3/3 up, 6 streams, 6 apps"), "{}", said(&mut player, 2));
-    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("ap-south")));
-    assert!(said(&mut player, 2).contains("0/3 up"), "{}", said(&mut player, 2));
     let pace = windtunnel::view::Pace::Clock { factor: 10.0 };
     player.dispatch(PlayerCommand::SetPace(pace));
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("ap-south")));
+    assert!(said(&mut player, 2).contains("0/3 up"), "{}", said(&mut player, 2));
     player.dispatch(PlayerCommand::Play);
     for _ in 0..30 {
         player.tick(90.0);
