@@ -3,19 +3,21 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings, started } from "./support/browser.mjs";
-import { output, stageFor } from "./support/page.mjs";
+import { output, rest, select, stageFor, type } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
+
+const STILL = { reducedMotion: "reduce" };
+const STREAM = '.tape [aria-label^="stream ORDERS,"]';
 
 const calls = (page) => page.getByTestId("calls");
 const language = (page) => page.getByLabel("Language").first();
 
 journey("the inspector shows the calls for what is selected, in any language", async (page) => {
-  await page.keyboard.press("Escape");
-  await page.getByText("Nothing selected").waitFor();
+  // A server has no calls of its own, but there is always an example.
+  await select(page, ".server");
   await calls(page).locator("pre", { hasText: "await " }).waitFor();
-  await page.locator('.tape [aria-label^="stream ORDERS,"]').first().focus();
-  await page.keyboard.press("Enter");
+  await select(page, STREAM, "ORDERS");
   await calls(page).locator("pre", { hasText: "await js.add_stream(" }).waitFor();
   for (const [name, call] of [
     ["Go", "js.CreateStream(ctx, jetstream.StreamConfig{"],
@@ -29,11 +31,13 @@ journey("the inspector shows the calls for what is selected, in any language", a
   assert.deepEqual(await accessibilityFindings(page), []);
 
   await page.evaluate(() => {
-    Object.defineProperty(navigator, "clipboard", { value: { writeText: async (text) => (window.copied = text) } });
+    const writeText = async (text) => (window.copied = text);
+    Object.defineProperty(navigator, "clipboard", { value: { writeText } });
   });
   await calls(page).getByRole("button", { name: "Copy the program" }).click();
   await calls(page).getByText("Copied").waitFor();
-  assert.match(await page.evaluate(() => window.copied), /^\/\/ cargo add async-nats[^]*async fn main\(\)[^]*"ORDERS"/);
+  const copied = await page.evaluate(() => window.copied);
+  assert.match(copied, /^\/\/ cargo add async-nats[^]*async fn main\(\)[^]*"ORDERS"/);
 
   // The choice is remembered, and applies to lessons.
   await page.reload();
@@ -43,17 +47,16 @@ journey("the inspector shows the calls for what is selected, in any language", a
   await started(page);
   await page.locator(".ask.open .choice").first().click();
   await page.getByTestId("code").locator("pre", { hasText: "stream.create_consumer(" }).waitFor();
-});
+}, STILL);
 
 journey("an action appears as code, with the forms that fail", async (page) => {
-  const prompt = page.locator("#console-input");
-  await prompt.fill("kv add config");
-  await prompt.press("Enter");
-  await calls(page).locator("pre", { hasText: 'create_key_value(' }).waitFor();
+  await select(page, ".server");
+  await type(page, "kv add config");
+  await rest(page);
+  await calls(page).locator("pre", { hasText: "create_key_value(" }).waitFor();
   await calls(page).getByText("A common mistake with this call").click();
   await calls(page).getByText("With nats-py 2.16 it is").waitFor();
 
-  await prompt.fill('await kv.put("db.host", b"db-1")');
-  await prompt.press("Enter");
+  await type(page, 'await kv.put("db.host", b"db-1")');
   await output(page).getByText("nats kv put config db.host db-1").waitFor();
-});
+}, STILL);

@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { startHost } from "./support/host.mjs";
 import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
+import { button, caption, rest } from "./support/page.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
 const BROKEN = `---
@@ -47,8 +48,15 @@ async function open(query, options = {}) {
 const next = (page) => page.getByTestId("lesson-next");
 const end = (page) => page.getByTestId("next-lesson");
 const heading = (page) => page.getByTestId("beat").locator("h2").innerText();
-// Also where it is not shown.
-const status = (page) => page.getByTestId("status").textContent();
+const playbackMenu = (page) => page.getByLabel("More playback controls");
+
+/** The seed, and the number and checksum of the events so far: the state of the world. */
+async function status(page) {
+  await playbackMenu(page).click();
+  const text = await page.getByTestId("status").textContent();
+  await page.keyboard.press("Escape");
+  return text;
+}
 
 /** Moves the focus with Tab until it is on what `matches`; the page is a ring, so it comes by. */
 async function tabTo(page, matches, what) {
@@ -62,6 +70,7 @@ async function tabTo(page, matches, what) {
 /** What the page asks of the reader now: an answer, a deed, to go on, or nothing more. */
 async function asked(page) {
   const found = await page.waitForFunction(() => {
+    if (document.querySelector('[data-testid="playback"][data-busy]')) return false;
     if (document.querySelector('[data-testid="next-lesson"]')) return "end";
     if (document.querySelector(".ask.open")) return "answer";
     if (document.querySelector(".goal.open")) return "deed";
@@ -71,11 +80,18 @@ async function asked(page) {
   return found.jsonValue();
 }
 
-/** Does what the page asks for. */
+/** Does what the page asks for, and waits for the text that follows. */
 async function goOn(page, what) {
+  const before = await read(page);
   if (what === "answer") await page.locator(".ask.open .choice").first().click();
   if (what === "deed") await page.getByRole("button", { name: "Do it for me" }).click();
   if (what === "next") await next(page).click();
+  await readsOn(page, before);
+}
+
+/** Does all that this step asks for, up to its button "Next". */
+async function readStep(page) {
+  for (let what = await asked(page); what !== "next"; what = await asked(page)) await goOn(page, what);
 }
 
 /** The link to this moment. */
@@ -142,23 +158,24 @@ test("a lesson is taken from beginning to end with the keyboard alone", async ()
 
 test("the moments of a step can be seen again, and the text stays", async () => {
   const { page, problems, close } = await open("?lesson=2-work-queue", { reducedMotion: "reduce" });
-  for (let n = 0; n < 12 && (await page.locator(".moment").count()) < 2; n += 1) {
-    const what = await asked(page);
-    await goOn(page, what);
-    await page.waitForTimeout(100);
-  }
-  await asked(page);
-  const told = await page.getByTestId("caption").innerText();
+  await readStep(page);
+  const told = await caption(page);
   const parts = await page.locator(".part").count();
-  await page.locator(".moment__dot").first().click();
-  assert.notEqual(await page.getByTestId("caption").innerText(), told);
+  const labels = page.locator(".timeline__label");
+  await labels.first().click();
+  await page.locator(".timeline__mark:not(.past, .now)").first().waitFor();
+  assert.notEqual(await caption(page), told);
   assert.equal(await page.locator(".part").count(), parts, "what was read stays");
   assert.equal(await page.locator(".part.here").count(), 1, "the part of this moment is marked");
-  await page.locator(".moment__dot").last().click();
-  assert.equal(await page.getByTestId("caption").innerText(), told);
-  await page.getByRole("button", { name: "Details" }).click();
-  await page.getByTestId("details").waitFor();
-  await page.getByRole("button", { name: "One hop back" }).click();
+  await labels.last().click();
+  await page.locator(".timeline__mark:not(.past, .now)").first().waitFor({ state: "detached" });
+  assert.equal(await caption(page), told);
+  await playbackMenu(page).click();
+  await page.getByLabel(/^Details/).check();
+  const exact = await page.getByTestId("details").innerText();
+  await button(page, "One hop back").click();
+  await page.getByTestId("details").filter({ hasNotText: exact }).waitFor();
+  assert.equal(await page.locator(".part").count(), parts, "a hop back takes no text away");
   assertClean(problems);
   await close();
 });
@@ -166,29 +183,24 @@ test("the moments of a step can be seen again, and the text stays", async () => 
 test("a learner tries something out, and comes back to the same world", async () => {
   const { page, problems, close } = await open("?lesson=3-a-worker-dies", { reducedMotion: "reduce" });
   await next(page).waitFor();
-  await leave(page);
+  const before = await leave(page);
   await page.getByRole("button", { name: "Back to the lesson" }).click();
   await page.getByText("You are trying something out").waitFor({ state: "detached" });
+  assert.equal(await status(page), before);
   assertClean(problems);
   await close();
 });
 
 /** Goes to where the lesson waits for its reader, and types something there; the state before that. */
 async function leave(page) {
-  for (let n = 0; n < 12 && (await asked(page)) !== "next"; n += 1) {
-    const what = await asked(page);
-    await goOn(page, what);
-    await page.waitForTimeout(100);
-  }
+  await readStep(page);
   const before = await status(page);
   await page.locator("body").press("/");
   await page.locator("#console-input").fill("nats pub -J tasks.mail hello");
   await page.locator("#console-input").press("Enter");
   await page.getByText("You are trying something out").waitFor();
-  await page.waitForFunction(
-    (text) => document.querySelector('[data-testid="status"]').textContent !== text,
-    before,
-  );
+  await rest(page);
+  assert.notEqual(await status(page), before);
   return before;
 }
 
@@ -230,9 +242,7 @@ test("each link opens its own moment, also in a tab with another one", async () 
     const what = await asked(page);
     const title = await heading(page);
     if (!shared.has(title)) shared.set(title, await link(page));
-    const text = await read(page);
     await goOn(page, what);
-    await readsOn(page, text);
   }
   await page.goto(host.url);
   await started(page);
@@ -248,7 +258,11 @@ test("a lesson is the same after a reload", async () => {
   const { page, problems, close } = await open("?lesson=2-work-queue", { reducedMotion: "reduce" });
   await next(page).waitFor();
   /** What the learner sees: the step, its text with all answers and tasks, and the world. */
-  const seen = async () => [await heading(page), await page.locator(".part").allInnerTexts(), await status(page)];
+  const seen = async () => [
+    await heading(page),
+    await page.locator(".part").allInnerTexts(),
+    await status(page),
+  ];
   for (let n = 0; n < 40; n += 1) {
     const what = await asked(page);
     const before = await seen();
@@ -257,9 +271,7 @@ test("a lesson is the same after a reload", async () => {
     assert.equal(await asked(page), what);
     assert.deepEqual(await seen(), before, `after ${n} steps, at the ${what}`);
     if (what === "end") break;
-    const text = await read(page);
     await goOn(page, what);
-    await readsOn(page, text);
   }
   assert.ok(await end(page).isVisible());
   // The browser's way back from the next lesson leads to the end of this one.
@@ -283,7 +295,7 @@ test("words light up what they stand for, and keep the focus while the text grow
   const { page, problems, close } = await open("?lesson=3-a-worker-dies");
   await page.locator(".word", { hasText: "TASKS" }).first().focus();
   await page.locator(".tape.hot").first().waitFor();
-  await page.locator(".part", { hasText: "Publish a task." }).waitFor();
+  await page.locator(".goal.open", { hasText: "Publish a task." }).waitFor();
   // Not a real click, which would move the focus.
   await page.locator("[data-press]").first().dispatchEvent("click");
   await page.locator(".part", { hasText: "That limit is called" }).waitFor();
@@ -294,7 +306,8 @@ test("words light up what they stand for, and keep the focus while the text grow
 
 test("the list of lessons opens one", async () => {
   const { page, problems, close } = await open("?scene=one-order");
-  await page.getByRole("button", { name: "Lessons" }).click();
+  await page.getByLabel("More", { exact: true }).click();
+  await button(page, "Lessons").click();
   const cards = page.locator(".card");
   await cards.first().waitFor();
   assert.equal(await cards.count(), LESSONS.length);
@@ -338,10 +351,11 @@ test("what is to be done is in view, on every screen", async () => {
       const what = await asked(page);
       if (what === "end") break;
       const where = `${at}, after ${n} steps`;
-      await page.waitForTimeout(60);
+      // The text is scrolled in the frame after it is drawn.
+      await page.evaluate(() => new Promise((go) => requestAnimationFrame(() => requestAnimationFrame(go))));
       const [wider, top] = await page.evaluate(() => [
         document.documentElement.scrollWidth - innerWidth,
-        document.querySelector(".lesson").getBoundingClientRect().top,
+        document.querySelector(".page").getBoundingClientRect().top,
       ]);
       assert.ok(wider <= 0 && top >= 0, `${where}: ${wider} px too wide, scrolled by ${-top} px`);
       const target = {

@@ -107,7 +107,7 @@ test("says what it is to a reader without scripts", async () => {
 });
 
 test("axe finds nothing to object to", async () => {
-  // The start page, a scene, a lesson, and both as a frame shows them: each has its one heading of level one.
+  // The start page, a scene, a lesson, and both as a frame shows them: each has one heading of level one.
   const pages = [
     ["", /See JetStream flow/],
     ["?scene=one-order", /One order, made visible/],

@@ -1,11 +1,11 @@
-// Talks: everything can be read from the last row, one key leads through a demonstration, and panels open
-// beside the stage.
+// Talks: everything can be read from the last row, one key leads through a demonstration, and no panel
+// covers the caption or the playback bar.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { accessibilityFindings, assertClean, started } from "./support/browser.mjs";
-import { opener } from "./support/page.mjs";
+import { opener, rest } from "./support/page.mjs";
 
 const DEMOS = JSON.parse(readFileSync(new URL("../../demos/index.json", import.meta.url), "utf8"));
 /** The screens, with the least height of a label on the stage and of the caption, in pixels. */
@@ -17,40 +17,40 @@ const SCREENS = [
 const open = opener({ before, after });
 
 const ended = (page) => page.locator(".step.over.here, .step.over:last-of-type").count();
-const rests = (page) =>
-  page.waitForFunction(() => document.querySelector('[data-testid="play"]')?.getAttribute("aria-label") !== "Pause");
 
 /** The sizes of the texts on the stage as they are on the screen, and that of the caption. */
 const sizes = (page) =>
   page.evaluate(() => {
-    const svg = document.querySelector(".stage__svg");
-    const scale = svg.getScreenCTM().a;
-    const texts = [...svg.querySelectorAll("text")].filter((text) => text.textContent.trim() && text.getClientRects().length);
+    const texts = [...document.querySelectorAll(".stage__svg text")].filter(
+      (text) => text.textContent.trim() && text.getClientRects().length,
+    );
     const size = (element) => parseFloat(getComputedStyle(element).fontSize);
     const captions = [...document.querySelectorAll(".caption__text, .part p")].filter(
       (text) => text.textContent.trim() && text.offsetParent,
     );
     return {
-      label: Math.min(...texts.map((text) => size(text) * scale)),
+      label: Math.min(...texts.map((text) => size(text) * text.getScreenCTM().a)),
       caption: Math.min(...captions.map(size)),
       words: captions.map((text) => text.textContent).join(" "),
     };
   });
 
-/** The parts of the page that lie over the stage, or outside of the window. */
+/** The parts of the page that cover another one, or are cut off. Only the inspector lies over the stage. */
 const misplaced = (page) =>
   page.evaluate(() => {
     const box = (element) => element.getBoundingClientRect();
-    const stage = box(document.querySelector("#stage"));
-    const parts = document.querySelectorAll(".caption, .story, .text, .time, .transport, .side, .diagram, .console");
-    const shown = [...parts].filter((part) => box(part).width > 0 && box(part).height > 0);
-    return shown
-      .filter((part) => {
-        const { left, right, top, bottom } = box(part);
-        const over = left < stage.right - 1 && right > stage.left + 1 && top < stage.bottom - 1 && bottom > stage.top + 1;
-        return over || right > innerWidth + 1 || bottom > innerHeight + 1;
-      })
-      .map((part) => part.className);
+    const shown = (parts) => [...document.querySelectorAll(parts)].filter((part) => box(part).height > 0);
+    const overlap = (a, b) =>
+      a.left < b.right - 1 && a.right > b.left + 1 && a.top < b.bottom - 1 && a.bottom > b.top + 1;
+    const covering = (upper, lower) =>
+      shown(upper).filter((part) => shown(lower).some((other) => overlap(box(part), box(other))));
+    const isOutside = (part) => box(part).right > innerWidth + 1 || box(part).bottom > innerHeight + 1;
+    return [
+      ...covering(".caption, .text, .playback, .drawer", "#stage"),
+      ...covering(".inspector, .drawer", ".caption, .playback"),
+      ...shown(".caption, .text, .playback, .drawer, .inspector").filter(isOutside),
+      ...shown(".caption__lines").filter((part) => part.scrollHeight > part.clientHeight + 1),
+    ].map((part) => part.className);
   });
 
 for (const { width, height, label, caption } of SCREENS) {
@@ -58,17 +58,19 @@ for (const { width, height, label, caption } of SCREENS) {
     for (const demo of DEMOS) {
       const stem = demo.file.replace(".md", "");
       const viewport = { width, height };
-      const { page, problems, close } = await open(`?lesson=${stem}&present=1`, { viewport, reducedMotion: "reduce" });
+      const query = `?lesson=${stem}&present=1`;
+      const { page, problems, close } = await open(query, { viewport, reducedMotion: "reduce" });
       await page.locator(".step").first().waitFor({ state: "attached" });
       const steps = await page.locator(".step").count();
       assert.ok(steps <= 12, `${stem}: ${steps} steps`);
       for (let press = 0; press < steps; press += 1) {
-        await rests(page);
+        await rest(page);
         const found = await sizes(page);
-        assert.ok(found.label >= label, `${stem}, step ${press + 1}: a label has ${found.label} px`);
-        assert.ok(found.caption >= caption, `${stem}, step ${press + 1}: the caption has ${found.caption} px`);
-        assert.ok(found.words.length > 10, `${stem}, step ${press + 1}: ${found.words}`);
-        assert.deepEqual(await misplaced(page), [], `${stem}, step ${press + 1}`);
+        const where = `${stem}, step ${press + 1}`;
+        assert.ok(found.label >= label, `${where}: a label has ${found.label} px`);
+        assert.ok(found.caption >= caption, `${where}: the caption has ${found.caption} px`);
+        assert.ok(found.words.length > 10, `${where}: ${found.words}`);
+        assert.deepEqual(await misplaced(page), [], where);
         if (press < steps - 1) await page.keyboard.press("PageDown");
       }
       assert.ok(await ended(page), `${stem} is over`);
@@ -85,17 +87,21 @@ test("after the last moment of a demonstration, the same key leads to the next o
   });
   await page.locator(".step").first().waitFor({ state: "attached" });
   for (let step = await page.locator(".step").count(); step > 1; step -= 1) {
-    await rests(page);
+    await rest(page);
     await page.keyboard.press("PageDown");
   }
   await page.getByTestId("next-lesson").waitFor();
-  await rests(page);
+  await rest(page);
   // Shown once more, the last moment or the last step is followed by nothing else.
-  for (const [back, is] of [["ArrowLeft", ".moment:not(.past)"], ["PageUp", ".step.here:nth-last-of-type(2)"]]) {
+  for (const [back, is] of [
+    ["ArrowLeft", ".timeline__mark:not(.past, .now)"],
+    ["PageUp", ".step.here:nth-last-of-type(2)"],
+  ]) {
     await page.keyboard.press(back);
     await page.locator(is).first().waitFor({ state: "attached" });
     await page.keyboard.press("PageDown");
     await page.waitForFunction((is) => !document.querySelector(is), is);
+    await rest(page);
     assert.match(page.url(), /leader-dies/);
   }
   await page.keyboard.press("PageDown");
@@ -119,7 +125,7 @@ test("in a talk, one key opens the list of faults, and it closes after use", asy
     await page.keyboard.press("f");
     await panel.getByRole("button", { name: /^Kill leader/ }).click();
     await page.locator(".server.down").waitFor();
-    assert.equal(await page.locator(".fault-list").isVisible(), false, "it closes after use");
+    assert.equal(await panel.isVisible(), false, "it closes after use");
     // A click on a thing shows what can be done with it.
     await page.locator(".server:not(.down)").first().click();
     const menu = page.getByRole("menu");
@@ -132,17 +138,31 @@ test("in a talk, one key opens the list of faults, and it closes after use", asy
   }
 });
 
-test("a key for each panel shows it beside the stage, and hides it", async () => {
-  const { page, problems, close } = await open("?scene=one-order&present=1", { viewport: { width: 1280, height: 720 } });
-  const panels = { 1: "aside.left", 2: "aside.right", 3: ".diagram", 4: ".console" };
-  const isShown = (panel) => page.locator(panel).evaluate((part) => part.getBoundingClientRect().height > 20);
+test("a key for each panel shows it, covering neither caption nor bar, and hides it", async () => {
+  const { page, problems, close } = await open("?lesson=demos/worker-dies&present=1", {
+    viewport: { width: 1280, height: 720 },
+    reducedMotion: "reduce",
+  });
+  await page.locator(".step").first().waitFor({ state: "attached" });
+  await rest(page);
+  await page.locator(".server").first().click();
+  await page.keyboard.press("Escape");
+  const tab = (name) => page.getByRole("tabpanel", { name });
+  const panels = {
+    1: page.getByTestId("beat").getByRole("heading", { level: 2 }),
+    2: page.locator(".inspector"),
+    3: tab("Sequence"),
+    4: tab("Console"),
+    5: tab("Wire"),
+    r: tab("Results"),
+  };
   for (const [key, panel] of Object.entries(panels)) {
-    assert.equal(await isShown(panel), false, `${panel} is hidden at first`);
+    assert.equal(await panel.isVisible(), false, `${panel} is hidden at first`);
     await page.keyboard.press(key);
-    assert.equal(await isShown(panel), true, `${key} shows ${panel}`);
+    await panel.waitFor();
     assert.deepEqual(await misplaced(page), [], `with ${panel}`);
     await page.keyboard.press(key);
-    assert.equal(await isShown(panel), false, `${key} hides ${panel}`);
+    await panel.waitFor({ state: "hidden" });
   }
   assertClean(problems);
   await close();
@@ -170,12 +190,14 @@ test("one key or one button begins a talk anywhere, and ends it", async () => {
 });
 
 test("the faults stay in the window, begin with the leader, and close after use", async () => {
-  const { page, problems, close } = await open("?scene=one-order", { viewport: { width: 1280, height: 720 } });
+  const viewport = { width: 1280, height: 720 };
+  const { page, problems, close } = await open("?scene=one-order", { viewport });
   await page.keyboard.press("f");
   const panel = page.locator(".fault-list .popover__panel");
+  const first = panel.getByRole("button").first();
+  await first.waitFor();
   const { top, bottom, right } = await panel.evaluate((part) => part.getBoundingClientRect().toJSON());
   assert.ok(top >= 0 && bottom <= 720 && right <= 1280, `${top} to ${bottom}, ${right}`);
-  const first = panel.getByRole("button").first();
   assert.match(await first.innerText(), /^Kill leader n\d$/);
   await first.click();
   assert.equal(await panel.isVisible(), false);
@@ -185,10 +207,10 @@ test("the faults stay in the window, begin with the leader, and close after use"
 });
 
 test("a link from the beginning plays everything that was done", async () => {
-  const { page, problems, close } = await open("?scene=one-order");
+  const { page, problems, close } = await open("?scene=one-order", { reducedMotion: "reduce" });
   await page.getByTestId("publish").click();
-  await page.getByRole("button", { name: "Run until nothing is open" }).click();
   await page.locator(".cell.live").first().waitFor();
+  await rest(page);
   await page.getByRole("button", { name: "Share", exact: true }).click();
   const here = await page.getByTestId("share-link").inputValue();
   await page.getByLabel(/^From the beginning/).check();
@@ -203,7 +225,7 @@ test("a link from the beginning plays everything that was done", async () => {
   assert.equal(await page.locator(".cell.live").count(), 0, "it opens at the beginning");
   for (let press = 0; press < 4 && !(await page.locator(".cell.live").count()); press += 1) {
     await page.keyboard.press("PageDown");
-    await rests(page);
+    await rest(page);
   }
   assert.equal(await page.locator(".cell.live").count(), 1, "a few presses later, the order is stored");
   assertClean(problems);

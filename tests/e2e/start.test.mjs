@@ -71,15 +71,16 @@ test("lessons and scenes are a key away, and the name leads back", async () => {
   await page.goBack();
   await page.locator(".card").nth(LESSONS.length).waitFor();
   await page.getByRole("link", { name: "Open the sandbox" }).click();
-  await page.locator("#console-input").waitFor();
+  await page.getByTestId("first-step").waitFor();
   assert.match(page.url(), /\?scene=one-order$/);
-  assert.equal(await page.locator("h1").last().textContent(), "SandboxOne order, made visible");
+  assert.equal(await page.locator("h1").last().textContent(), "One order, made visible");
   assertClean(problems);
   await close();
 });
 
 test("whoever comes with a link, or in a frame, comes to what it leads to", async () => {
-  for (const query of ["?embed=1", "?lesson=2-work-queue", "?scene=one-order", "#s=99.AAAA", "?s=99.AAAA"]) {
+  const queries = ["?embed=1", "?lesson=2-work-queue", "?scene=one-order", "#s=99.AAAA", "?s=99.AAAA"];
+  for (const query of queries) {
     const { page, close } = await open(query);
     await page.getByTestId("play").waitFor();
     assert.equal(await page.locator(".start").count(), 0, query);
