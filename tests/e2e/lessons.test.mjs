@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { startHost } from "./support/host.mjs";
 import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
-import { button, caption, rest } from "./support/page.mjs";
+import { button, caption, drawn, more, openMenu, rest, status } from "./support/page.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
 const BROKEN = `---
@@ -48,15 +48,6 @@ async function open(query, options = {}) {
 const next = (page) => page.getByTestId("lesson-next");
 const end = (page) => page.getByTestId("next-lesson");
 const heading = (page) => page.getByTestId("beat").locator("h2").innerText();
-const playbackMenu = (page) => page.getByLabel("More playback controls");
-
-/** The seed, and the number and checksum of the events so far: the state of the world. */
-async function status(page) {
-  await playbackMenu(page).click();
-  const text = await page.getByTestId("status").textContent();
-  await page.keyboard.press("Escape");
-  return text;
-}
 
 /** Moves the focus with Tab until it is on what `matches`; the page is a ring, so it comes by. */
 async function tabTo(page, matches, what) {
@@ -170,7 +161,7 @@ test("the moments of a step can be seen again, and the text stays", async () => 
   await labels.last().click();
   await page.locator(".timeline__mark:not(.past, .now)").first().waitFor({ state: "detached" });
   assert.equal(await caption(page), told);
-  await playbackMenu(page).click();
+  await openMenu(page, "Playback");
   await page.getByLabel(/^Details/).check();
   const exact = await page.getByTestId("details").innerText();
   await button(page, "One hop back").click();
@@ -186,7 +177,7 @@ test("a learner tries something out, and comes back to the same world", async ()
   const before = await leave(page);
   await page.getByRole("button", { name: "Back to the lesson" }).click();
   await page.getByText("You are trying something out").waitFor({ state: "detached" });
-  assert.equal(await status(page), before);
+  assert.deepEqual(await status(page), before);
   assertClean(problems);
   await close();
 });
@@ -200,7 +191,7 @@ async function leave(page) {
   await page.locator("#console-input").press("Enter");
   await page.getByText("You are trying something out").waitFor();
   await rest(page);
-  assert.notEqual(await status(page), before);
+  assert.notDeepEqual(await status(page), before);
   return before;
 }
 
@@ -223,7 +214,7 @@ test("a link that is made in a lesson leads back into it, or beside it with the 
     const back = again.page.getByRole("button", { name: "Back to the lesson" });
     await (free ? back : next(again.page)).waitFor();
     assert.equal(await heading(again.page), title);
-    assert.equal(await status(again.page), state);
+    assert.deepEqual(await status(again.page), state);
     if (free) {
       await back.click();
       await next(again.page).waitFor();
@@ -306,8 +297,7 @@ test("words light up what they stand for, and keep the focus while the text grow
 
 test("the list of lessons opens one", async () => {
   const { page, problems, close } = await open("?scene=one-order");
-  await page.getByLabel("More", { exact: true }).click();
-  await button(page, "Lessons").click();
+  await more(page, "Lessons");
   const cards = page.locator(".card");
   await cards.first().waitFor();
   assert.equal(await cards.count(), LESSONS.length);
@@ -351,8 +341,7 @@ test("what is to be done is in view, on every screen", async () => {
       const what = await asked(page);
       if (what === "end") break;
       const where = `${at}, after ${n} steps`;
-      // The text is scrolled in the frame after it is drawn.
-      await page.evaluate(() => new Promise((go) => requestAnimationFrame(() => requestAnimationFrame(go))));
+      await drawn(page);
       const [wider, top] = await page.evaluate(() => [
         document.documentElement.scrollWidth - innerWidth,
         document.querySelector(".page").getBoundingClientRect().top,
