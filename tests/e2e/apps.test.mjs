@@ -1,39 +1,20 @@
 // Applications: one is added by keyboard, a knob of it is turned, it is killed and comes back; scenes.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
-import { startHost } from "./support/host.mjs";
+import { after, before } from "node:test";
+import { accessibilityFindings, started } from "./support/browser.mjs";
+import { hopForward, inspector, openMenu, stageFor, undo } from "./support/page.mjs";
 
-let host;
-let browser;
+const journey = stageFor({ before, after });
+const still = { reducedMotion: "reduce" };
+const queue = { ...still, query: "?scene=work-queue" };
 
-before(async () => {
-  host = await startHost({ prefix: "/course/windtunnel/" });
-  browser = await launch();
-});
-
-after(async () => {
-  await browser?.close();
-  await host?.stop();
-});
-
-/** The page with a scene, at rest. */
-async function open(scene) {
-  const made = await newPage(browser, host.origin, { reducedMotion: "reduce" });
-  await made.page.goto(`${host.url}?scene=${scene}`);
-  await started(made.page);
-  return made;
-}
-
-const inspector = (page) => page.getByTestId("inspector");
 const knob = (page, name) => page.getByTestId("knobs").getByLabel(name, { exact: true });
 
-test("an app is added, its knob is turned, it is killed and comes back", async () => {
-  const { page, problems, close } = await open("one-order");
-  await page.getByRole("button", { name: "Add a worker" }).focus();
+journey("an app is added, its knob is turned, it is killed and comes back", async (page) => {
+  await (await openMenu(page, "Add")).getByRole("button", { name: /^Worker/ }).focus();
   await page.keyboard.press("Enter");
-  await inspector(page).getByText("worker-1").waitFor();
+  await inspector(page).getByRole("heading", { name: "worker-1" }).waitFor();
   await page.getByRole("button", { name: /^app worker-1/ }).waitFor();
 
   // A slider goes through usual values; a field takes any.
@@ -61,38 +42,32 @@ test("an app is added, its knob is turned, it is killed and comes back", async (
   await page.getByRole("button", { name: "Switch off worker-1" }).click();
   await page.getByRole("button", { name: "Switch on worker-1" }).waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
-  assertClean(problems);
-  await close();
-});
+}, still);
 
-test("an app is removed, and stepping back brings it back", async () => {
-  const { page, problems, close } = await open("work-queue");
+journey("an app is removed, and stepping back brings it back", async (page) => {
   const worker = page.getByRole("button", { name: /^app worker-3/ });
   await worker.focus();
   await page.keyboard.press("Enter");
   await page.getByRole("button", { name: "Remove worker-3" }).focus();
   await page.keyboard.press("Enter");
   await worker.waitFor({ state: "detached" });
-  await page.getByText("Nothing selected").waitFor();
+  await inspector(page).waitFor({ state: "detached" });
   assert.equal(await page.getByRole("button", { name: /^app worker-[12]/ }).count(), 2);
-  await page.getByRole("button", { name: "Undo the last thing done" }).click();
+  await undo(page);
   await worker.waitFor();
   await page.getByRole("button", { name: "Remove worker-3" }).waitFor();
   // The console is where lines are typed: it stays.
   await page.getByRole("button", { name: /^app cli/ }).click();
   await page.getByRole("button", { name: "Kill cli" }).waitFor();
   assert.equal(await page.getByRole("button", { name: "Remove cli" }).count(), 0);
-  assertClean(problems);
-  await close();
-});
+}, queue);
 
-test("a worker at work is seen, and what it held when it was killed", async () => {
-  const { page, problems, close } = await open("work-queue");
+journey("a worker at work is seen, and what it held when it was killed", async (page) => {
   const worker = page.getByRole("button", { name: /^app worker-1/ });
   // Hop by hop, until it has something in hand.
   for (let hop = 0; hop < 80; hop += 1) {
     if (/working on 1/.test((await worker.getAttribute("aria-label")) ?? "")) break;
-    await page.keyboard.press("ArrowRight");
+    await hopForward(page);
   }
   assert.match(await worker.getAttribute("aria-label"), /working on 1/);
   assert.equal(await page.locator(".work__done").count(), 1);
@@ -103,18 +78,13 @@ test("a worker at work is seen, and what it held when it was killed", async () =
       part.getAttribute("aria-label").includes("crashed while working on 1"),
     ),
   );
-  assertClean(problems);
-  await close();
-});
+}, queue);
 
-test("another scene is one choice away", async () => {
-  const { page, problems, close } = await open("one-order");
+journey("another scene is one choice away", async (page) => {
   await page.getByTestId("scenes").selectOption("three-retentions");
   await page.waitForURL(/\?scene=three-retentions$/);
   await started(page);
   for (const stream of ["LIMITS", "INTEREST", "WORK"]) {
     await page.getByRole("button", { name: new RegExp(`^stream ${stream},`) }).waitFor();
   }
-  assertClean(problems);
-  await close();
-});
+}, still);

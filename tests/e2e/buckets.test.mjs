@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings } from "./support/browser.mjs";
 import {
-  button, caption, enter, inspector, rest, run, select, stageFor, stepUntil, tab, type, typeAndFollow,
+  add, button, caption, enter, hopForward, inspector, rest, run, select, stageFor, stepUntil, tab,
+  typeAndFollow,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
@@ -17,10 +18,8 @@ const leave = (page) => page.locator("#console-input").press("Escape");
 
 /** Steps forward until something is to be seen. */
 async function hopUntil(page, seen) {
-  for (let n = 0; n < 80 && !(await seen()); n += 1) {
-    await button(page, "One hop forward").click();
-    await rest(page);
-  }
+  for (let n = 0; n < 80 && !(await seen()); n += 1) await hopForward(page);
+  assert.ok(await seen(), `never seen: ${seen}`);
 }
 
 async function enterAndLeave(page, line) {
@@ -119,21 +118,17 @@ journey("objects are rows of chunks; what belongs to none is marked", async (pag
 }, store);
 
 journey("a server that was away lacks chunks until it has caught up", async (page) => {
-  await page.getByRole("button", { name: "Pause n2" }).waitFor();
   await select(page, '.server [aria-label*="server n3"]');
   await button(page, "Kill n3").click();
   await rest(page);
-  await type(page, "pub '$O.assets.C.Zz9' more");
-  await leave(page);
-  await run(page);
+  await enterAndLeave(page, "pub '$O.assets.C.Zz9' more");
   await select(page, ".tape__row", "assets");
   assert.match(await tab(page, "Objects"), /n3\s+0 of 1/);
   assert.ok((await caption(page)).length > 0);
 }, store);
 
 journey("an application that watches knows what it has read", async (page) => {
-  await type(page, "kv put config db.host db-9.internal");
-  await leave(page);
+  await enterAndLeave(page, "kv put config db.host db-9.internal");
   await hopUntil(page, () => page.locator(".app", { hasText: "host=db-9.internal" }).count());
   await select(page, '.app [aria-label*="app api"]', "api");
   assert.match(await tab(page, "Now"), /db\.host\s+db-9\.internal/);
@@ -142,7 +137,8 @@ journey("an application that watches knows what it has read", async (page) => {
 
 journey("who is elected wears a crown, and the other does not", async (page) => {
   for (let n = 0; n < 2; n += 1) {
-    await button(page, "Add an elector").click();
+    await add(page, "Elector");
+    await rest(page);
   }
   await hopUntil(page, () => page.locator(".app.leads").count());
   assert.equal(await page.locator(".app.leads").count(), 1);

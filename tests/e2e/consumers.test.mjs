@@ -3,10 +3,11 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import {
-  button, enter, inspector, publishAndRest, rest, select, stageFor, stepUntil, tab, typeAndFollow,
+  enter, inspector, openTab, publishAndRest, select, stageFor, stepUntil, tab, toBeginning, typeAndFollow,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
+const still = { reducedMotion: "reduce" };
 
 async function withConsumer(page, wait = "30s") {
   for (let n = 0; n < 3; n += 1) await publishAndRest(page);
@@ -33,7 +34,7 @@ journey("a consumer stands at its next message; a ring runs out around what is o
   const info = JSON.parse(await inspector(page).locator("[role=tabpanel] pre").first().innerText());
   assert.equal(info.num_ack_pending, 1);
   assert.equal(info.num_pending, 2);
-});
+}, still);
 
 journey("pull, delivery and acknowledgement have shapes, sentences and lines of their own", async (page) => {
   await withConsumer(page);
@@ -43,11 +44,11 @@ journey("pull, delivery and acknowledgement have shapes, sentences and lines of 
   assert.match(story, /^cli /);
   assert.match(story, /1 message of consumer reports/);
   assert.match(story, /delivers orders\.new/);
-  const wire = await page.getByTestId("wire").innerText();
+  const wire = await (await openTab(page, "Wire")).innerText();
   assert.match(wire, /PUB \$JS\.API\.CONSUMER\.MSG\.NEXT\.ORDERS\.reports/);
   assert.match(wire, /MSG orders\.new \d+ \$JS\.ACK\.ORDERS\.reports\.1\.1\.1\./);
   assert.match(wire, /\$JS\.ACK\.ORDERS\.reports\.1\.1\.1\.\S+/);
-}, { reducedMotion: "reduce" });
+}, still);
 
 journey("what is not acknowledged in time comes again, and why is told", async (page) => {
   await withConsumer(page, "2s");
@@ -60,7 +61,7 @@ journey("what is not acknowledged in time comes again, and why is told", async (
   await page.locator(".ring__again").waitFor();
   await select(page, ".consumer [data-stop]", "reports");
   assert.match(await tab(page, "Ack pending"), /1\s+orders\.new\s+2\s+/);
-}, { reducedMotion: "reduce" });
+}, still);
 
 journey("a stream lists its consumers; one is opened from there", async (page) => {
   await withConsumer(page);
@@ -69,7 +70,6 @@ journey("a stream lists its consumers; one is opened from there", async (page) =
   await inspector(page).getByRole("button", { name: "reports" }).click();
   await inspector(page).locator("h2", { hasText: "reports" }).waitFor();
   await page.keyboard.press("Escape");
-  await button(page, "To the beginning").click();
-  await rest(page);
+  await toBeginning(page);
   assert.equal(await page.locator(".consumer").count(), 0, "it was not there yet");
-});
+}, still);

@@ -7,10 +7,10 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { accessibilityFindings } from "./support/browser.mjs";
-import { enter, output, stageFor } from "./support/page.mjs";
+import { enter, openTab, output, stageFor, type } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
-const query = "?scene=object-store";
+const options = { query: "?scene=object-store", reducedMotion: "reduce" };
 
 const digest = (bytes) => createHash("sha256").update(bytes).digest("hex");
 
@@ -60,10 +60,9 @@ journey("a chosen file is stored and had back, byte for byte", async (page) => {
   assert.equal(file.name, "photo.png");
   assert.equal(digest(file.bytes), digest(bytes));
   // The console shows the digest that the client computed.
-  await page.locator("#console-input").fill("object info assets photo.png");
-  await page.locator("#console-input").press("Enter");
-  await page.getByTestId("console-output").getByText(digest(bytes)).waitFor({ timeout: 30_000 });
-}, { query });
+  await type(page, "object info assets photo.png");
+  await output(page).getByText(digest(bytes)).waitFor({ timeout: 30_000 });
+}, options);
 
 journey("a dropped file goes the same way, and the console has it as well", async (page) => {
   await store(page);
@@ -73,15 +72,14 @@ journey("a dropped file goes the same way, and the console has it as well", asyn
   await drop.dispatchEvent("dragover", { dataTransfer: data });
   await drop.dispatchEvent("drop", { dataTransfer: data });
   await page.getByRole("button", { name: /^Download notes\.bin/ }).first().waitFor({ timeout: 60_000 });
-  assert.match(await output(page).innerText(), /object put assets notes\.bin/);
-  await page.locator("#console-input").fill("object get assets notes.bin");
-  await page.locator("#console-input").press("Enter");
+  assert.match(await (await openTab(page, "Console")).innerText(), /object put assets notes\.bin/);
+  await type(page, "object get assets notes.bin");
   const save = page.getByTestId("console-save");
   await save.waitFor({ timeout: 60_000 });
   const file = await download(page, () => save.click());
   assert.equal(digest(file.bytes), digest(bytes));
   assert.deepEqual(await accessibilityFindings(page), []);
-}, { query });
+}, options);
 
 journey("while a file is dragged the stage shows where it can be dropped, and takes it", async (page) => {
   // Something else is selected: the place in the inspector is not there.
@@ -122,17 +120,18 @@ journey("while a file is dragged the stage shows where it can be dropped, and ta
   const other = await dragged(page, "tape.bin", made(2_000, 6));
   await card.locator(".tape__row").dispatchEvent("drop", { dataTransfer: other });
   await page.getByRole("button", { name: /^Download tape\.bin/ }).waitFor({ timeout: 60_000 });
-}, { query });
+}, options);
 
 journey("a sealed store takes no file, and says so", async (page) => {
   await enter(page, "object seal assets -f");
   await page.locator(".tape:not([data-takes])").waitFor();
   await page.locator('[data-entity^="t:"]').first().click();
   await page.getByText("This store is sealed: you cannot add files.").waitFor();
-}, { query });
+}, options);
 
 journey("64 MiB go in and out in slices, with a bar that moves and a button that ends it", async (page) => {
   await store(page);
+  await openTab(page, "Wire");
   // Every change of every bar, every portion that is handed to the browser, and how much the protocol lines
   // are at most: chunks that are written out are what a browser lays out for seconds.
   await page.evaluate(() => {
@@ -180,7 +179,7 @@ journey("64 MiB go in and out in slices, with a bar that moves and a button that
   await page.getByRole("button", { name: /^Cancel: (Downloading|Saving)/ }).click();
   await page.getByTestId("upload").waitFor({ state: "detached" });
   await rm(path);
-}, { query });
+}, options);
 
 journey("a link holds a file by its name only, and says so", async (page) => {
   await store(page);
@@ -197,7 +196,7 @@ journey("a link holds a file by its name only, and says so", async (page) => {
   await page.goto(link);
   const told = /Links cannot contain files\. The content of photo\.png .* was replaced/;
   await page.getByText(told).first().waitFor();
-}, { query });
+}, options);
 
 journey("a file that is too large is refused in words", async (page) => {
   await store(page);
@@ -208,4 +207,4 @@ journey("a file that is too large is refused in words", async (page) => {
     input.dispatchEvent(new Event("change", { bubbles: true }));
   });
   await page.getByText("film.mkv is too large (65.0 MiB)").waitFor();
-}, { query });
+}, options);

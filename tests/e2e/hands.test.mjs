@@ -4,27 +4,24 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings } from "./support/browser.mjs";
-import { inspector, output, rest, stageFor, type } from "./support/page.mjs";
+import { add, inspector, openTab, rest, stageFor, type } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 const SIZES = { "a large screen": { width: 1440, height: 900 }, "a phone": { width: 390, height: 844 } };
 
 const form = (page) => page.getByTestId("form");
+const onStage = (page, name) => page.locator(".stage__svg").getByRole("button", { name }).first();
 
-/** Closes what covers the stage: sheets and the console's output. */
+/** Closes the inspector, which covers a part of the stage. */
 async function uncover(page) {
-  for (const name of ["aside.left.open .side__close", "aside.right.open .side__close"]) {
-    const close = page.locator(name);
-    if (await close.isVisible()) await close.click();
-  }
-  const hide = page.getByRole("button", { name: "Hide the console output" });
-  if (await hide.isVisible()) await hide.click();
+  const close = inspector(page).getByRole("button", { name: "Close", exact: true });
+  if (await close.isVisible()) await close.click();
 }
 
 /** Selects something on the stage by a click. */
 async function pick(page, name) {
   await uncover(page);
-  await page.locator(".stage__svg").getByRole("button", { name }).first().click();
+  await onStage(page, name).click();
 }
 
 /** Presses an action of the selected thing, or of a part of the page. */
@@ -47,13 +44,6 @@ async function act(page, name) {
   await rest(page);
 }
 
-async function create(page, name) {
-  await uncover(page);
-  const scene = page.getByRole("button", { name: "Scene", exact: true });
-  if (await scene.isVisible()) await scene.click();
-  await press(page, name, page.locator("aside.left"));
-}
-
 /** Drags from one place on the stage to another: with a finger on a touch screen, else with the mouse. */
 async function drag(page, from, to) {
   const at = (part) => ({ x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part });
@@ -73,8 +63,7 @@ async function drag(page, from, to) {
 
 /** The middle of a thing on the stage. */
 async function middle(page, name) {
-  const part = page.locator(".stage__svg").getByRole("button", { name }).first();
-  const { x, y, width, height } = await part.boundingBox();
+  const { x, y, width, height } = await onStage(page, name).boundingBox();
   return { x: x + width / 2, y: y + height / 2 };
 }
 
@@ -88,14 +77,19 @@ async function suggested(page, label, value) {
   }, value);
 }
 
-const said = async (page) => (await output(page).locator(".console__entry").allInnerTexts()).join("\n");
+/** Returns what the console has printed, and gives its room back to the stage. */
+async function said(page) {
+  const entries = await (await openTab(page, "Console")).locator(".console__entry").allInnerTexts();
+  await page.getByRole("button", { name: "Close the drawer" }).click();
+  return entries.join("\n");
+}
 
 for (const [size, viewport] of Object.entries(SIZES)) {
   const options = { viewport, reducedMotion: "reduce", hasTouch: size === "a phone" };
   const regions = { ...options, query: "?scene=two-regions" };
 
   journey(`pointing on ${size}: a bucket with a history, and an update that comes too late`, async (page) => {
-    await create(page, "Create bucket");
+    await add(page, "Key-value bucket");
     await form(page).getByRole("button", { name: "More: TTL" }).click();
     assert.deepEqual(await accessibilityFindings(page), []);
     await send(page);
@@ -113,13 +107,13 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     await form(page).getByRole("button", { name: "Close" }).click();
     for (const name of ["History", "Delete", "Purge"]) await act(page, name);
     const lines = await said(page);
-    for (const line of ["kv update settings db.host db-2 1", "kv history settings db.host", "kv purge settings"]) {
-      assert.ok(lines.includes(`nats ${line}`), line);
+    for (const line of ["update settings db.host db-2 1", "history settings db.host", "purge settings"]) {
+      assert.ok(lines.includes(`nats kv ${line}`), line);
     }
   }, options);
 
   journey(`pointing on ${size}: an object store with a file`, async (page) => {
-    await create(page, "Create object store");
+    await add(page, "Object store");
     await send(page);
     await pick(page, /^stream OBJ_files,/);
     await press(page, "Put object");
@@ -134,8 +128,8 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     assert.match(await said(page), /model\.bin[\s\S]*512 KiB/);
   }, options);
 
-  journey(`pointing on ${size}: a work queue, answered by hand, and workers, one of which dies`, async (page) => {
-    await create(page, "Create stream");
+  journey(`pointing on ${size}: a work queue, answered by hand, and a worker that dies`, async (page) => {
+    await add(page, "Stream");
     await form(page).getByLabel("Retention", { exact: true }).selectOption("workq");
     await send(page);
     await pick(page, /stream EVENTS/);
@@ -158,13 +152,12 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     await inspector(page).getByRole("button", { name: "Restart worker-1" }).waitFor();
   }, options);
 
-  journey(`pointing on ${size}: a mirror in another region, and a source with filter and transform`, async (page) => {
-    await uncover(page);
+  journey(`pointing on ${size}: a mirror in another region, and a source with a transform`, async (page) => {
     await drag(page, await middle(page, /^stream ORDERS,/), await middle(page, /cluster eu-west/));
     await suggested(page, "Mirror filter", "orders.new");
     await send(page);
     await pick(page, /^stream ORDERS-COPY/);
-    await create(page, "Create stream");
+    await add(page, "Stream");
     await send(page);
     await pick(page, /^stream EVENTS/);
     await press(page, "Add source");
@@ -174,7 +167,6 @@ for (const [size, viewport] of Object.entries(SIZES)) {
   }, regions);
 
   journey(`pulling a link on ${size}: it stays selected, and its latency changes`, async (page) => {
-    await uncover(page);
     const from = await page.locator(".link .link__hit").first().evaluate((path) => {
       const { x, y } = path.getPointAtLength(path.getTotalLength() / 2).matrixTransform(path.getScreenCTM());
       return { x, y };
@@ -185,7 +177,6 @@ for (const [size, viewport] of Object.entries(SIZES)) {
   }, regions);
 
   journey(`typing on ${size}: the same`, async (page) => {
-    await uncover(page);
     for (const [line, answer] of [
       ["kv add settings --history 5 --ttl 1h", "Key-Value Store Bucket settings"],
       ["kv put settings db.host db-1", "db-1"],
@@ -210,7 +201,10 @@ for (const [size, viewport] of Object.entries(SIZES)) {
       ["app set anna processing 5s", ""],
       ["fault crash anna", ""],
       ["fault ls", "anna"],
-      ["nats --domain eu-west stream add COPY --mirror '{\"name\":\"TASKS\",\"domain\":\"us-east\"}'", "COPY was created"],
+      [
+        `nats --domain eu-west stream add COPY --mirror '{"name":"TASKS","domain":"us-east"}'`,
+        "COPY was created",
+      ],
     ]) {
       await type(page, line);
       await page.waitForFunction(([line, answer]) => {
@@ -223,7 +217,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
 }
 
 journey("a number is dragged back to where it was, and the button released outside", async (page) => {
-  await create(page, "Create bucket");
+  await add(page, "Key-value bucket");
   const field = form(page).getByLabel("History", { exact: true });
   const { x, y, width, height } = await field.boundingBox();
   const to = (by) => page.mouse.move(x + width / 2 + by, y + height / 2);
@@ -247,7 +241,8 @@ journey("a number is dragged back to where it was, and the button released outsi
 }, { reducedMotion: "reduce" });
 
 journey("a button says what it does now, and the stage has the focus after a menu", async (page) => {
-  for (const line of ["pub orders.new a -J", "pub orders.new b -J", "consumer add ORDERS workers --defaults"]) {
+  const lines = ["pub orders.new a -J", "pub orders.new b -J", "consumer add ORDERS workers --defaults"];
+  for (const line of lines) {
     await type(page, line);
     await rest(page);
   }
@@ -261,7 +256,7 @@ journey("a button says what it does now, and the stage has the focus after a men
   await send(page);
   await act(page, "Resume");
   await uncover(page);
-  await page.locator(".stage__svg").getByRole("button", { name: /consumer workers/ }).click({ button: "right" });
+  await onStage(page, /consumer workers/).click({ button: "right" });
   await page.getByRole("menuitem", { name: "Receive a message" }).click();
   assert.ok(await page.evaluate(() => document.activeElement.closest(".stage__svg") !== null));
 }, { reducedMotion: "reduce" });
