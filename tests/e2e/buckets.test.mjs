@@ -28,7 +28,7 @@ async function enterAndLeave(page, line) {
 }
 
 journey("a key gets a revision; the history stays as a row of cells", async (page) => {
-  await page.getByTestId("publish").click();
+  await button(page, "admin: publish $KV.config.db.host").click();
   await run(page);
   const row = (await page.locator(".tape").first().textContent());
   assert.match(row, /db\.host/);
@@ -128,10 +128,10 @@ journey("a server that was away lacks chunks until it has caught up", async (pag
 }, store);
 
 journey("an application that watches knows what it has read", async (page) => {
-  await enterAndLeave(page, "kv put config db.host db-9.internal");
-  await hopUntil(page, () => page.locator(".app", { hasText: "host=db-9.internal" }).count());
+  await enterAndLeave(page, "kv put config db.host db9");
+  await page.locator(".app", { hasText: "host=db9" }).waitFor();
   await select(page, '.app [aria-label*="app api"]', "api");
-  assert.match(await tab(page, "Now"), /db\.host\s+db-9\.internal/);
+  assert.match(await tab(page, "Now"), /db\.host\s+db9/);
   assert.match(await inspector(page).getByTestId("knobs").innerText(), /Watches/);
 }, bucket);
 

@@ -155,10 +155,13 @@ export const undo = (page) => playback(page, "Undo the last thing done");
 /** Runs until every request is answered, without showing the way there, and rests. */
 export const run = (page) => playback(page, "every request is answered");
 
+/** Presses the button of the first application on the stage that publishes. */
+export const publish = (page) => button(page.locator(".stage__svg"), /^\S+: publish /).click();
+
 /** Publishes one order from the application checkout and waits until it is stored. */
 export async function publishAndRest(page) {
   const before = await cells(page);
-  await page.getByTestId("publish").click();
+  await publish(page);
   await run(page);
   await page.locator(".cell.live").nth(before).waitFor({ state: "attached" });
 }
@@ -167,7 +170,7 @@ export async function publishAndRest(page) {
 export async function publishAndFollow(page) {
   await toEnd(page);
   await hopForward(page);
-  await page.getByTestId("publish").click();
+  await publish(page);
   await rest(page);
 }
 
