@@ -4,21 +4,31 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings, started } from "./support/browser.mjs";
-import { button, enter, inspector, rest, select, stageFor, stepUntil, tab, type } from "./support/page.mjs";
+import {
+  enter, inspector, openTab, output, rest, select, stageFor, stepUntil, tab, type, undo,
+} from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 const regions = { query: "?scene=two-regions", reducedMotion: "reduce" };
 
 const badge = (page) => page.locator(".tape__badge text").first().innerHTML();
 
-/** Publishes an order in us-east and follows it into the mirror. */
+/** Publishes an order in us-east. The action lasts until the mirror has it. */
 async function mirrored(page) {
   await page.getByTestId("publish").first().click();
-  await stepUntil(page, /leader of ORDERS_MIRROR, adds orders\.new to its log/);
-  for (let n = 0; n < 12 && (await badge(page)) !== "up to date"; n += 1) {
-    await button(page, "One hop forward").click();
-    await rest(page);
-  }
+  await page.locator(".cell.live").nth(1).waitFor();
+  await rest(page);
+}
+
+/** Opens the legend and returns its switch for Raft and heartbeats. */
+const innerSwitch = async (page) =>
+  (await openTab(page, "Legend")).getByRole("switch", { name: "Raft and heartbeats" });
+
+/** Returns the number of Raft's lines on the wire. */
+async function raftLines(page) {
+  const lines = (await openTab(page, "Wire")).locator(".wire__line");
+  await lines.first().waitFor();
+  return lines.filter({ hasText: "$NRG" }).count();
 }
 
 journey("a mirror is a labelled flow: keys select it, and it tells of its consumer", async (page) => {
@@ -41,6 +51,8 @@ journey("a mirror is a labelled flow: keys select it, and it tells of its consum
   await inspector(page).getByRole("button", { name: "eu-west ORDERS_MIRROR", exact: true }).click();
   await inspector(page).locator("h2", { hasText: "ORDERS → ORDERS_MIRROR" }).waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
+  await undo(page);
+  await stepUntil(page, /leader of ORDERS_MIRROR, adds orders\.new to its log/);
 }, regions);
 
 journey("what is deleted at the origin stays in the mirror, and both are seen to differ", async (page) => {
@@ -69,12 +81,11 @@ journey("a leaf link is tuned by its sliders: each turn is an input that undo ta
   const plate = page.locator(".link.leaf .link__pill text").first();
   assert.match(await plate.innerHTML(), /50 ms · 1 % lost/);
   // What was done is written into the console, as the line that does the same.
-  await page.locator("#console-input").focus();
-  assert.match(await page.getByTestId("console-output").innerText(), /link .*--latency 50ms/);
-  await page.locator("#console-input").press("Escape");
+  await openTab(page, "Console");
+  assert.match(await output(page).innerText(), /link .*--latency 50ms/);
   await tuner.getByRole("button", { name: "Reset" }).click();
   assert.equal(await latency.getAttribute("aria-valuetext"), "45 ms");
-  await page.getByRole("button", { name: /^Undo/ }).first().click();
+  await undo(page);
   assert.equal(await latency.getAttribute("aria-valuetext"), "50 ms");
   assert.deepEqual(await accessibilityFindings(page), []);
 }, regions);
@@ -103,6 +114,8 @@ journey("a link is tuned on the stage as well, by the slider beside it and by ke
 
 journey("the lanes of a cluster fold into one, by keyboard", async (page) => {
   await mirrored(page);
+  await openTab(page, "Sequence");
+  await page.locator(".diagram__lane").first().waitFor({ state: "attached" });
   const lanes = () => page.locator(".diagram__lane").count();
   const before = await lanes();
   const head = page.getByTestId("folds").getByRole("button", { name: "5 lanes of us-east" });
@@ -117,24 +130,26 @@ journey("the lanes of a cluster fold into one, by keyboard", async (page) => {
 }, regions);
 
 journey("Raft and heartbeats are hidden where clusters are several, and one key shows them", async (page) => {
-  const shown = page.getByTestId("inner");
-  assert.equal(await shown.getAttribute("aria-pressed"), "false");
-  const raft = () => page.locator(".wire__line", { hasText: "$NRG" }).count();
   await mirrored(page);
-  assert.equal(await raft(), 0);
-  await page.locator("body").press("h");
-  assert.equal(await shown.getAttribute("aria-pressed"), "true");
-  assert.ok((await raft()) > 0);
-  await shown.click();
-  assert.equal(await shown.getAttribute("aria-pressed"), "false");
-  assert.equal(await raft(), 0);
+  assert.equal(await raftLines(page), 0);
+  assert.equal(await (await innerSwitch(page)).isChecked(), false);
+  await page.keyboard.press("h");
+  assert.ok((await raftLines(page)) > 0);
+  const shown = await innerSwitch(page);
+  assert.equal(await shown.isChecked(), true);
+  await shown.uncheck();
+  assert.equal(await raftLines(page), 0);
 }, regions);
 
-journey("a single cluster shows its Raft traffic, and the switch is between on and off", async (page) => {
-  const shown = page.getByTestId("inner");
-  assert.equal(await shown.getAttribute("aria-pressed"), "mixed");
-  await shown.click();
-  assert.equal(await shown.getAttribute("aria-pressed"), "true");
+journey("a single cluster shows its Raft traffic, and the switch adds the heartbeats", async (page) => {
+  await page.getByTestId("publish").click();
+  await rest(page);
+  assert.ok((await raftLines(page)) > 0);
+  const shown = await innerSwitch(page);
+  const heartbeats = page.getByRole("checkbox", { name: /^heartbeat/i });
+  assert.deepEqual([await shown.isChecked(), await heartbeats.isChecked()], [false, false]);
+  await shown.check();
+  assert.equal(await heartbeats.isChecked(), true);
 }, { reducedMotion: "reduce" });
 
 journey("a line begins a world of many clusters: it works, and its link leads back", async (page) => {
@@ -148,6 +163,6 @@ journey("a line begins a world of many clusters: it works, and its link leads ba
   await enter(page, `nats --domain sa-east stream add COPY --mirror '${mirror}' --defaults`);
   await enter(page, "nats pub -J events.new hello");
   await enter(page, "nats --domain sa-east stream get COPY 1");
-  assert.match(await page.getByTestId("console-output").innerText(), /hello/);
+  assert.match(await output(page).innerText(), /hello/);
   assert.deepEqual(await accessibilityFindings(page), []);
 }, regions);

@@ -5,28 +5,31 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings } from "./support/browser.mjs";
 import {
-  button, caption, cells, inspector, output, publishAndRest, rest, run, select, stageFor, stepUntil, tab,
-  type,
+  button, caption, cells, fault, hopForward, inspector, openMenu, openTab, output,
+  publishAndFollow, publishAndRest, rest, run, select, stageFor, stepUntil, tab, type, undo,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 const still = { reducedMotion: "reduce" };
 
-/** The chain of causes of the event that the last mark or line stands for. */
+/** Returns the chain of causes of the event that the last mark in the sequence diagram stands for. */
 async function why(page) {
+  await openTab(page, "Sequence");
+  await page.locator(".diagram__mark").last().locator(".diagram__touch").click();
   await inspector(page).getByRole("tab", { name: "Why" }).click();
   return page.getByTestId("why").locator("li").allInnerTexts();
 }
 
 journey("the leader dies: an election, told step by step, and why it came to that", async (page) => {
   await publishAndRest(page);
-  await button(page, "Kill leader").click();
+  await fault(page, "Kill leader n2");
   await page.locator(".server.down").waitFor();
+  await rest(page);
+  await undo(page);
   const said = await stepUntil(page, /leads ORDERS in term 2/);
   assert.match(said.join("\n"), /has not heard from the leader of ORDERS/);
   assert.match(said.join("\n"), /votes for n[13]/);
   assert.equal(await page.locator(".server__crown[d^=M]").count(), 1);
-  await page.locator(".diagram__mark").last().locator(".diagram__touch").click();
   const chain = await why(page);
   assert.match(chain.at(-1), /has not heard from the leader|timer|too long/);
 }, still);
@@ -39,17 +42,14 @@ journey("a server that comes back catches up", async (page) => {
   await publishAndRest(page);
   await select(page, ".tape [data-stop]", "ORDERS");
   assert.match(await tab(page, "Messages"), /n3\s+down\s+1\s+1 behind/);
-  await button(page, "Restart n3").click();
-  await stepUntil(page, /sequence 2|ORDERS up to|catches up|stores/, 90);
-  for (let n = 0; n < 60 && /behind/.test(await tab(page, "Messages")); n += 1) {
-    await button(page, "One hop forward").click();
-    await rest(page);
-  }
+  await fault(page, "Restart n3", "us-east/n3");
+  await select(page, ".tape [data-stop]", "ORDERS");
+  await rest(page);
   assert.match(await tab(page, "Messages"), /n3\s+follower\s+2\s+up to date/);
 }, still);
 
 journey("an acknowledgement is lost with the server that would have passed it on", async (page) => {
-  await page.getByTestId("publish").click();
+  await publishAndFollow(page);
   await stepUntil(page, /the leader of ORDERS, adds/);
   await select(page, '.server:has-text("n1") [data-stop]', "n1");
   await button(page, "Kill n1").click();
@@ -60,44 +60,54 @@ journey("an acknowledgement is lost with the server that would have passed it on
 }, still);
 
 journey("a cut link is seen, and what is sent over another way still arrives", async (page) => {
-  await button(page, "Cut n1–n2").click();
+  await hopForward(page);
+  await fault(page, "Cut n1–n2");
+  await rest(page);
   await page.locator(".link.cut").waitFor();
   assert.match(await caption(page), /cut/);
   assert.match(await page.locator(".link.cut").textContent(), /cut/);
-  await page.locator(".diagram__mark").last().locator(".diagram__touch").click();
   assert.match((await why(page)).at(-1), /cut/);
-  await button(page, "Heal n1–n2").click();
-  await page.locator(".link.cut").waitFor({ state: "detached" });
-  // It takes the servers a moment to find each other again.
-  for (let n = 0; n < 40 && (await page.locator(".link.route.loose").count()) > 0; n += 1) {
-    await button(page, "One hop forward").click();
-    await rest(page);
-  }
+  // Play ends going from hop to hop: from now on, an action runs until its effects are complete.
+  await page.getByTestId("play").click();
+  await rest(page);
+  await fault(page, /^Heal: .*n1.*n2/);
+  await rest(page);
+  assert.equal(await page.locator(".link.cut, .link.route.loose").count(), 0);
   await publishAndRest(page);
   assert.equal(await cells(page), 1);
 }, still);
 
 journey("a frozen leader is replaced, and goes on as a follower", async (page) => {
   await publishAndRest(page);
-  await button(page, "Pause n2").click();
+  await fault(page, "Pause leader n2");
   await page.locator(".server.paused").waitFor();
-  await stepUntil(page, /leads ORDERS in term 2/);
+  await rest(page);
+  await select(page, ".tape [data-stop]", "ORDERS");
+  assert.match(await tab(page, "Raft"), /n[13]\s+leader\s+2/);
+  await select(page, '.server:has-text("n2") [data-stop]', "n2");
   await button(page, "Resume n2").click();
   await page.locator(".server.paused").waitFor({ state: "detached" });
+  await rest(page);
+  await select(page, ".tape [data-stop]", "ORDERS");
+  assert.match(await tab(page, "Raft"), /n2\s+follower\s+2/);
+  await button(inspector(page), "Close").click();
   await publishAndRest(page);
   assert.equal(await cells(page), 2);
 }, still);
 
-journey("everything is healed by one press, and the button rests when nothing is broken", async (page) => {
-  const heal = button(page, "Heal all");
-  assert.equal(await heal.getAttribute("aria-disabled"), "true");
-  await button(page, "Cut n1–n2").click();
-  await button(page, "Cut n1–n3").click();
-  await type(page, "help");
-  await page.locator("#console-input").press("Escape");
-  await heal.click();
+journey("everything is healed by one press, which is offered only while something is broken", async (page) => {
+  const heal = button(await openMenu(page, "Faults"), "Heal all");
+  await button(page, "Cut n1–n2").waitFor();
+  assert.equal(await heal.count(), 0);
+  await fault(page, "Cut n1–n2");
+  await fault(page, "Cut n1–n3");
+  await page.locator(".link.cut").nth(1).waitFor();
+  await page.locator("summary", { hasText: /Faults\s*2 active/ }).waitFor();
+  await fault(page, "Heal all");
   await page.locator(".link.cut").first().waitFor({ state: "detached" });
-  assert.equal(await heal.getAttribute("aria-disabled"), "true");
+  await openMenu(page, "Faults");
+  await button(page, "Cut n1–n2").waitFor();
+  assert.equal(await heal.count(), 0);
 });
 
 /** What the list of faults says is broken. */
@@ -141,6 +151,8 @@ journey("a server's disk, clock and power, from the menu, by keyboard and by typ
   assert.equal(await broken(page).count(), 2);
   await page.getByTestId("broken").getByRole("button", { name: "Heal all" }).click();
   await page.getByTestId("broken").waitFor({ state: "hidden" });
+  await openMenu(page, "Faults");
+  await page.getByTestId("broken").waitFor({ state: "attached" });
   assert.equal(await page.getByTestId("broken").locator("li").count(), 0);
   assert.equal(await page.locator(".wrong").count(), 0);
 }, still);
@@ -218,8 +230,9 @@ journey("a partition, chosen from the list by keyboard and drawn over the links"
   await sides.getByRole("button", { name: "Isolate selected" }).press("Enter");
   await page.locator(".link.blocked").first().waitFor();
   await sides.waitFor({ state: "hidden" });
-  assert.equal(await broken(page).count(), 1, "a partition is one fault");
   await page.keyboard.press("f");
+  await broken(page).first().waitFor();
+  assert.equal(await broken(page).count(), 1, "a partition is one fault");
   await page.getByTestId("broken").getByRole("button", { name: "Heal all" }).click();
   await page.locator(".link.blocked").first().waitFor({ state: "detached" });
   await page.keyboard.press("f");
@@ -251,6 +264,7 @@ journey("a partition, chosen from the list by keyboard and drawn over the links"
   await page.locator(".link.route.cut").nth(1).waitFor();
   await note.waitFor({ state: "detached" });
   assert.equal(await page.locator(".link.route.cut").count(), 2);
+  await openTab(page, "Console");
   await output(page).getByText(/fault partition/).first().waitFor({ state: "attached" });
 }, still);
 
@@ -259,8 +273,11 @@ journey("an election is settled beforehand, and an acknowledgement gets lost", a
   await inspector(page).getByText("More faults").click();
   await button(page, "Make it win the next election").click();
   await page.locator('.server:has-text("n3") .wrong', { hasText: "will win" }).waitFor();
-  await button(page, "Kill leader").click();
-  await stepUntil(page, /n3 has a majority of the votes and leads ORDERS in term 2/, 90);
+  await fault(page, "Kill leader n2");
+  await rest(page);
+  await select(page, ".tape [data-stop]", "ORDERS");
+  assert.match(await tab(page, "Raft"), /n3\s+leader\s+2/);
+  await button(inspector(page), "Close").click();
 
   await page.locator('.app:has-text("checkout") .app__pill').click({ button: "right" });
   await page.getByRole("menuitem", { name: "Lose its next ack" }).press("Enter");

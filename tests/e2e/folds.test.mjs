@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings } from "./support/browser.mjs";
-import { button, enter, run, stageFor, type } from "./support/page.mjs";
+import { drawn, enter, hopForward, inspector, stageFor } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 const whole = { query: "?scene=whole-picture", reducedMotion: "reduce" };
@@ -43,7 +43,7 @@ journey("what flows between two summaries is one line, which lists what it stand
   await line.focus();
   await page.keyboard.press("Enter");
   const heading = `${count} streams copied between us-east and eu-west`;
-  const listed = page.locator("aside.right section.table").filter({ hasText: heading });
+  const listed = inspector(page).locator("section.table").filter({ hasText: heading });
   await listed.waitFor();
   assert.equal(await listed.locator("tbody tr").count(), Number(count));
 }, whole);
@@ -51,9 +51,7 @@ journey("what flows between two summaries is one line, which lists what it stand
 journey("on a phone the longest name of a stream is whole, and what is cut is in a title", async (page) => {
   const names = () => page.locator(".tape > text:first-of-type").allTextContents();
   assert.ok((await names()).includes("HIGH-VALUE-ORDERS"), (await names()).join());
-  await type(page, "stream add A-STREAM-WITH-A-VERY-LONG-NAME --subjects long --defaults");
-  await page.locator("#console-input").press("Escape");
-  await run(page);
+  await enter(page, "stream add A-STREAM-WITH-A-VERY-LONG-NAME --subjects long --defaults");
   await page.locator(".tape", { hasText: /^A-/ }).waitFor();
   const cut = (await names()).find((name) => /^A-.+…/.test(name));
   assert.ok(cut, (await names()).join());
@@ -63,11 +61,11 @@ journey("on a phone the longest name of a stream is whole, and what is cut is in
 
 journey("a choice stays when time passes and when the window changes", async (page) => {
   await fold(page, "us-east").click();
-  await button(page, "One hop forward").click();
+  await hopForward(page);
   await page.setViewportSize({ width: 820, height: 560 });
-  await page.waitForTimeout(300);
+  await drawn(page);
   await page.setViewportSize({ width: 390, height: 844 });
-  await page.waitForTimeout(300);
+  await drawn(page);
   assert.deepEqual(await expanded(page), ["true", "false", "false", "false"]);
   assert.deepEqual(await accessibilityFindings(page), []);
 }, whole);
@@ -81,7 +79,6 @@ journey("two regions have room; one of them folds", async (page) => {
 
 journey("a summary says that its region is dark", async (page) => {
   await enter(page, "fault dark ap-south");
-  await page.locator("#console-input").press("Escape");
   await page.locator(".health.dark").waitFor({ state: "attached" });
   assert.match(await fold(page, "ap-south").getAttribute("aria-label"), /0\/3 up/);
   assert.deepEqual(await accessibilityFindings(page), []);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import {
-  button, enter, inspector, publishAndRest, run, select, stageFor, stepUntil, tab,
+  enter, hopBack, inspector, openTab, publishAndFollow, publishAndRest, select, stageFor, stepUntil, tab,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
@@ -30,7 +30,8 @@ journey("a stream: messages, copies, Raft, configuration, and the answer of the 
 });
 
 journey("what a step changed is marked: was and is", async (page) => {
-  await page.getByTestId("publish").click();
+  await publishAndFollow(page);
+  await select(page, ".tape [data-stop]", "ORDERS");
   await stepUntil(page, /stores orders\.new|sequence 1/);
   const stats = inspector(page).locator(".stats .changed");
   await stats.first().waitFor();
@@ -39,7 +40,6 @@ journey("what a step changed is marked: was and is", async (page) => {
 
 journey("a message: its subject, headers and data", async (page) => {
   await enter(page, `pub -J orders.paid 'hello' -H Trace:abc`);
-  await page.locator("#console-input").press("Escape");
   await page.locator(".cell").first().click();
   const text = await inspector(page).innerText();
   for (const part of [/orders\.paid/, /Trace\s+abc/, /hello/]) assert.match(text, part);
@@ -59,20 +59,21 @@ journey("a server, an application, a link and a packet", async (page) => {
   assert.match(await tab(page, "Received"), /orders\.new\s+\{"id":101\}/);
   await select(page, ".link [data-stop]", "n1");
   assert.match(await tab(page, "Link"), /latency\s+500 µs/);
-  await button(page, "One hop back").click();
+  await hopBack(page);
+  await openTab(page, "Sequence");
   await page.locator(".diagram__arrow").last().locator(".diagram__hit").dispatchEvent("click");
   assert.match(await tab(page, "Event"), /On the wire/i);
   assert.ok((await page.locator("[data-testid=inspector]").count()) === 1);
 });
 
 journey("the selected tab and the focus stay while one steps", async (page) => {
-  await page.getByTestId("publish").click();
-  await run(page);
+  await publishAndRest(page);
+  await select(page, ".tape [data-stop]", "ORDERS");
   const raft = inspector(page).getByRole("tab", { name: "Raft" });
   await raft.click();
   await raft.focus();
-  for (let n = 0; n < 4; n += 1) {
-    await page.keyboard.press("PageUp");
+  for (const key of ["PageUp", "PageDown", "PageDown", "PageUp"]) {
+    await page.keyboard.press(key);
     assert.equal(await page.evaluate(() => document.activeElement.textContent), "Raft");
   }
   assert.equal(await raft.getAttribute("aria-selected"), "true");
@@ -80,6 +81,7 @@ journey("the selected tab and the focus stay while one steps", async (page) => {
 
 journey("why something happened is told back to what was pressed", async (page) => {
   await publishAndRest(page);
+  await openTab(page, "Wire");
   await page.locator(".wire__line").last().click();
   await inspector(page).getByRole("tab", { name: "Why" }).click();
   const chain = await page.getByTestId("why").locator("li").allInnerTexts();
@@ -93,7 +95,6 @@ journey("why something happened is told back to what was pressed", async (page) 
 
 journey("a stream's Raft log, entry by entry, and all of it", async (page) => {
   await enter(page, "pub -J orders.new order --count 14");
-  await page.locator("#console-input").press("Escape");
   await select(page, ".tape [data-stop]", "ORDERS");
   await tab(page, "Raft");
   const log = inspector(page).getByTestId("raft-log");
@@ -105,7 +106,7 @@ journey("a stream's Raft log, entry by entry, and all of it", async (page) => {
   await log.getByRole("row", { name: /^1 1 3 group members/ }).waitFor();
   assert.equal(await log.locator("tbody tr").count(), 15);
   // An order under way: first the leader alone has it.
-  await page.getByTestId("publish").click();
+  await publishAndFollow(page);
   await stepUntil(page, /adds orders\.new to its log as entry 16/);
   const leaderHasIt = /^16 1 publish orders\.new not in the log in the log not in the log/;
   await log.getByRole("row", { name: leaderHasIt }).waitFor();

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { startHost } from "./support/host.mjs";
 import { assertClean, launch, newPage, started } from "./support/browser.mjs";
+import { inspector, select } from "./support/page.mjs";
 
 let host;
 let browser;
@@ -33,6 +34,12 @@ async function visit(page, query = "") {
   await started(page);
 }
 
+/** Returns the language of the code, which the inspector shows. */
+async function language(page) {
+  await select(page, ".tape [data-stop]");
+  return inspector(page).getByLabel("Language").inputValue();
+}
+
 const theme = (page) => page.locator("html").getAttribute("data-theme");
 
 test("progress, theme and language of an earlier version are taken over", async () => {
@@ -46,7 +53,7 @@ test("progress, theme and language of an earlier version are taken over", async 
   await visit(page, "?lesson=2-work-queue");
   await page.locator(".step.here").waitFor();
   await visit(page, "?resume");
-  assert.equal(await page.getByLabel("Language").inputValue(), "Go");
+  assert.equal(await language(page), "Go");
   await visit(page);
   assert.equal(await theme(page), "dark");
   await page.getByRole("link", { name: /^Go on: 2\. / }).waitFor();
@@ -71,7 +78,7 @@ test("damaged entries count as absent, and a damaged session is reported", async
   });
   await visit(page, "?resume");
   await page.getByText("Your last session cannot be restored.").waitFor();
-  assert.equal(await page.getByLabel("Language").inputValue(), "Python");
+  assert.equal(await language(page), "Python");
   assert.equal(await theme(page), null);
   assertClean(problems);
   await close();
