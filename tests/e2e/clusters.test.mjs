@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings, started } from "./support/browser.mjs";
 import {
-  enter, inspector, openTab, output, rest, select, stageFor, stepUntil, tab, type, undo,
+  enter, inspector, openTab, output, publish, rest, select, stageFor, stepUntil, tab, type, undo,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
@@ -15,7 +15,7 @@ const badge = (page) => page.locator(".tape__badge text").first().innerHTML();
 
 /** Publishes an order in us-east. The action lasts until the mirror has it. */
 async function mirrored(page) {
-  await page.getByTestId("publish").first().click();
+  await publish(page);
   await page.locator(".cell.live").nth(1).waitFor();
   await rest(page);
 }
@@ -142,7 +142,7 @@ journey("Raft and heartbeats are hidden where clusters are several, and one key 
 }, regions);
 
 journey("a single cluster shows its Raft traffic, and the switch adds the heartbeats", async (page) => {
-  await page.getByTestId("publish").click();
+  await publish(page);
   await rest(page);
   assert.ok((await raftLines(page)) > 0);
   const shown = await innerSwitch(page);

@@ -12,10 +12,10 @@ import {
 const journey = stageFor({ before, after });
 const still = { reducedMotion: "reduce" };
 
-/** Returns the chain of causes of the event that the last mark in the sequence diagram stands for. */
+/** Returns the chain of causes of the event that the latest mark in the sequence diagram stands for. */
 async function why(page) {
   await openTab(page, "Sequence");
-  await page.locator(".diagram__mark").last().locator(".diagram__touch").click();
+  await page.locator(".diagram__mark:not(.future)").last().locator(".diagram__touch").click();
   await inspector(page).getByRole("tab", { name: "Why" }).click();
   return page.getByTestId("why").locator("li").allInnerTexts();
 }
@@ -102,13 +102,14 @@ journey("everything is healed by one press, which is offered only while somethin
   await fault(page, "Cut n1–n2");
   await fault(page, "Cut n1–n3");
   await page.locator(".link.cut").nth(1).waitFor();
-  await page.locator("summary", { hasText: /Faults\s*2 active/ }).waitFor();
+  // Together, the two cuts are one partition.
+  await page.locator("summary", { hasText: /Faults\s*1 active/ }).waitFor();
   await fault(page, "Heal all");
   await page.locator(".link.cut").first().waitFor({ state: "detached" });
   await openMenu(page, "Faults");
   await button(page, "Cut n1–n2").waitFor();
   assert.equal(await heal.count(), 0);
-});
+}, still);
 
 /** What the list of faults says is broken. */
 const broken = (page) => page.getByTestId("broken").locator("li");

@@ -7,6 +7,7 @@ import {
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
+const still = { reducedMotion: "reduce" };
 
 journey("a stream: messages, copies, Raft, configuration, and the answer of the API", async (page) => {
   await publishAndRest(page);
@@ -27,7 +28,7 @@ journey("a stream: messages, copies, Raft, configuration, and the answer of the 
   assert.equal(answer.type, "io.nats.jetstream.api.v1.stream_info_response");
   assert.equal(answer.state.messages, 1);
   assert.deepEqual(answer.config.subjects, ["orders.>"]);
-});
+}, still);
 
 journey("what a step changed is marked: was and is", async (page) => {
   await publishAndFollow(page);
@@ -36,14 +37,14 @@ journey("what a step changed is marked: was and is", async (page) => {
   const stats = inspector(page).locator(".stats .changed");
   await stats.first().waitFor();
   assert.match(await stats.first().innerText(), /message\s+1\s+was 0/);
-}, { reducedMotion: "reduce" });
+}, still);
 
 journey("a message: its subject, headers and data", async (page) => {
   await enter(page, `pub -J orders.paid 'hello' -H Trace:abc`);
   await page.locator(".cell").first().click();
   const text = await inspector(page).innerText();
   for (const part of [/orders\.paid/, /Trace\s+abc/, /hello/]) assert.match(text, part);
-});
+}, still);
 
 journey("a server, an application, a link and a packet", async (page) => {
   await publishAndRest(page);
@@ -64,7 +65,7 @@ journey("a server, an application, a link and a packet", async (page) => {
   await page.locator(".diagram__arrow").last().locator(".diagram__hit").dispatchEvent("click");
   assert.match(await tab(page, "Event"), /On the wire/i);
   assert.ok((await page.locator("[data-testid=inspector]").count()) === 1);
-});
+}, still);
 
 journey("the selected tab and the focus stay while one steps", async (page) => {
   await publishAndRest(page);
@@ -77,7 +78,7 @@ journey("the selected tab and the focus stay while one steps", async (page) => {
     assert.equal(await page.evaluate(() => document.activeElement.textContent), "Raft");
   }
   assert.equal(await raft.getAttribute("aria-selected"), "true");
-});
+}, still);
 
 journey("why something happened is told back to what was pressed", async (page) => {
   await publishAndRest(page);
@@ -91,7 +92,7 @@ journey("why something happened is told back to what was pressed", async (page) 
   // Each cause can be gone to.
   await page.getByTestId("why").locator("button").last().click();
   await inspector(page).locator("h2").waitFor();
-});
+}, still);
 
 journey("a stream's Raft log, entry by entry, and all of it", async (page) => {
   await enter(page, "pub -J orders.new order --count 14");
@@ -110,4 +111,4 @@ journey("a stream's Raft log, entry by entry, and all of it", async (page) => {
   await stepUntil(page, /adds orders\.new to its log as entry 16/);
   const leaderHasIt = /^16 1 publish orders\.new not in the log in the log not in the log/;
   await log.getByRole("row", { name: leaderHasIt }).waitFor();
-}, { reducedMotion: "reduce" });
+}, still);
