@@ -31,7 +31,9 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
                 <b>"Luck"</b>
                 <span class="quiet">"other leaders, other timing"</span>
                 <div class="what-if__values">
-                    <button type="button" class="btn" on:click=try_seeds>{format!("Try {SEEDS} seeds")}</button>
+                    <button type="button" class="btn" on:click=try_seeds>
+                        {format!("Try {SEEDS} seeds")}
+                    </button>
                 </div>
             </div>
         };

@@ -31,7 +31,10 @@ fn difference(PairModel { sentence, subject, mut remarks, .. }: PairModel) -> im
     let more = remarks.split_off(remarks.len().min(REMARKS));
     let changed = (!subject.is_empty()).then(|| format!("Changed: {subject}."));
     view! {
-        <p><strong>{sentence}</strong>" "<span class="quiet">{changed}" Both runs count to their end."</span></p>
+        <p>
+            <strong>{sentence}</strong>" "
+            <span class="quiet">{changed}" Both runs count to their end."</span>
+        </p>
         {(!remarks.is_empty()).then(|| view! { <ul>{items(remarks)}</ul> })}
         {(!more.is_empty()).then(|| {
             let count = format!("{} more", more.len());
