@@ -70,7 +70,12 @@ fn a_what_if_without_a_change_repeats_an_old_link_exactly() {
     for (text, _) in corpus() {
         let link = Link::decode(text).unwrap();
         let script = Arc::new(Study::new(link.run().unwrap()).unwrap().finish());
-        let repeated = Repeat::new(script, None).unwrap().finish();
+        let repeated = Repeat::new(Arc::clone(&script), None).unwrap().finish();
+        // Not their times: a link of an earlier version can name one that has passed at its position.
+        let [is, was] = [&repeated.run, &script.run].map(|run| {
+            run.inputs.iter().map(|logged| (logged.position, &logged.input)).collect::<Vec<_>>()
+        });
+        assert_eq!(is, was, "{text}");
         assert_eq!(repeated.world.digest(), open(&link).digest(), "{text}");
         assert_eq!(repeated.remarks, [], "{text}");
     }
