@@ -20,10 +20,10 @@ journey("the timeline's keys go from moment to moment, and hops are in the menu"
   await timeline.press("ArrowRight");
   assert.equal(await caption(page), "checkout publishes an order.");
   await timeline.press("ArrowRight");
-  assert.match(await timeline.getAttribute("aria-valuetext"), /so it is stored/);
+  assert.match(await timeline.getAttribute("aria-valuetext"), /audit gets the order/);
   await page.getByLabel("More playback controls").click();
   await button(page, "One hop back").click();
-  assert.match(await page.getByTestId("details").innerText(), /index \d+/);
+  assert.match(await page.getByTestId("details").innerText(), /orders\.new/);
   assert.deepEqual(await accessibilityFindings(page), []);
 });
 
