@@ -6,8 +6,8 @@ import { after, before } from "node:test";
 import { accessibilityFindings, started } from "./support/browser.mjs";
 import {
   button, caption, cells, clock, closeMenu, details, drawn, enter, fault, hopBack, hopForward, inspector,
-  more, openMenu, openTab, output, publishAndFollow, publishAndRest, rest, select, stageFor, status, timeline,
-  toBeginning, toEnd, type,
+  more, openMenu, openTab, output, publish, publishAndFollow, publishAndRest, rest, select, stageFor, status,
+  timeline, toBeginning, toEnd, type,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
@@ -31,7 +31,7 @@ journey("shows a cluster of three, a stream with three copies and its applicatio
 });
 
 journey("an order is seen on its whole way", async (page) => {
-  await page.getByTestId("publish").click();
+  await publish(page);
   await page.locator(".packet").first().waitFor();
   await page.locator(".cell.live").first().waitFor();
   await rest(page);
@@ -290,7 +290,7 @@ journey("asks for no animation frame while it rests", async (page) => {
 });
 
 journey("with less motion wanted, an order is stored at once, or followed hop by hop", async (page) => {
-  await page.getByTestId("publish").click();
+  await publish(page);
   await rest(page);
   assert.equal(await cells(page), 1);
   await publishAndFollow(page);

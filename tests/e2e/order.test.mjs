@@ -4,8 +4,8 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import {
-  button, cells, details, drawn, hopForward, inspector, openTab, publishAndFollow, publishAndRest, rest,
-  stageFor, stepUntil, toBeginning,
+  button, cells, details, drawn, hopForward, inspector, openTab, publish, publishAndFollow, publishAndRest,
+  rest, stageFor, stepUntil, toBeginning,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
@@ -99,7 +99,7 @@ journey("a line that is pointed at stays where it is", async (page) => {
 }, still);
 
 journey("moves while it plays, and stands still when it is paused", async (page) => {
-  await page.getByTestId("publish").click();
+  await publish(page);
   // Pauses in the very picture that has a packet, however slow the machine is.
   await page.waitForFunction(() => {
     if (!document.querySelector(".packet")) return false;

@@ -6,8 +6,8 @@ import { after, before, test } from "node:test";
 import { startHost } from "./support/host.mjs";
 import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
 import {
-  button, caption, cells, clock, fault, hopForward, inspector, more, openMenu, openTab, publishAndRest, rest,
-  select, stageFor, timeline, type,
+  button, caption, cells, clock, fault, hopForward, inspector, more, openMenu, openTab, publish,
+  publishAndRest, rest, select, stageFor, timeline, type,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
@@ -122,7 +122,7 @@ journey("a leader is killed between append and reply, as set in advance", async 
   const leader = page.locator(".server.crowned").first();
   await leader.locator(".server__hex").click({ button: "right" });
   await page.getByRole("menuitem", { name: "Kill after it appends, before it replies" }).click();
-  await page.getByTestId("publish").click();
+  await publish(page);
   await rest(page);
   await press(page, "Home");
   const said = await pressUntil(page, /crashes/, { key: "ArrowRight" });
