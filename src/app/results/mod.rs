@@ -165,7 +165,7 @@ fn table(tab: Tab, title: &'static str, counts: &[Count], names: &[String]) -> A
                     <button
                         type="button"
                         id=id
-                        class:trouble=move || cell.read().is_trouble
+                        class:is-trouble=move || cell.read().is_trouble
                         aria-label=move || format!("{name}: {}", cell.read().text)
                         on:click=open
                     >
