@@ -15,7 +15,7 @@ const language = (page) => page.getByLabel("Language").first();
 
 journey("the inspector shows the calls for what is selected, in any language", async (page) => {
   // A server has no calls of its own, but there is always an example.
-  await select(page, ".server");
+  await select(page, ".server [data-stop]", "n1");
   await calls(page).locator("pre", { hasText: "await " }).waitFor();
   await select(page, STREAM, "ORDERS");
   await calls(page).locator("pre", { hasText: "await js.add_stream(" }).waitFor();
@@ -50,7 +50,7 @@ journey("the inspector shows the calls for what is selected, in any language", a
 }, STILL);
 
 journey("an action appears as code, with the forms that fail", async (page) => {
-  await select(page, ".server");
+  await select(page, ".server [data-stop]", "n1");
   await type(page, "kv add config");
   await rest(page);
   await calls(page).locator("pre", { hasText: "create_key_value(" }).waitFor();
