@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { accessibilityFindings, assertClean, started } from "./support/browser.mjs";
-import { opener, rest } from "./support/page.mjs";
+import { drawn, opener, publish, rest } from "./support/page.mjs";
 
 const DEMOS = JSON.parse(readFileSync(new URL("../../demos/index.json", import.meta.url), "utf8"));
 /** The screens, with the least height of a label on the stage and of the caption, in pixels. */
@@ -55,16 +55,22 @@ const misplaced = (page) =>
 
 for (const { width, height, label, caption } of SCREENS) {
   test(`every demonstration can be read at ${width}x${height}, and needs one key`, async () => {
+    const first = `?lesson=${DEMOS[0].file.replace(".md", "")}&present=1`;
+    const viewport = { width, height };
+    const { page, problems, close } = await open(first, { viewport, reducedMotion: "reduce" });
     for (const demo of DEMOS) {
       const stem = demo.file.replace(".md", "");
-      const viewport = { width, height };
-      const query = `?lesson=${stem}&present=1`;
-      const { page, problems, close } = await open(query, { viewport, reducedMotion: "reduce" });
+      if (demo !== DEMOS[0]) {
+        await page.getByTestId("next-lesson").waitFor();
+        await page.keyboard.press("PageDown");
+      }
+      await page.locator("h1", { hasText: demo.title }).waitFor({ state: "attached" });
       await page.locator(".step").first().waitFor({ state: "attached" });
       const steps = await page.locator(".step").count();
       assert.ok(steps <= 12, `${stem}: ${steps} steps`);
       for (let press = 0; press < steps; press += 1) {
         await rest(page);
+        await drawn(page);
         const found = await sizes(page);
         const where = `${stem}, step ${press + 1}`;
         assert.ok(found.label >= label, `${where}: a label has ${found.label} px`);
@@ -74,9 +80,9 @@ for (const { width, height, label, caption } of SCREENS) {
         if (press < steps - 1) await page.keyboard.press("PageDown");
       }
       assert.ok(await ended(page), `${stem} is over`);
-      assertClean(problems);
-      await close();
     }
+    assertClean(problems);
+    await close();
   });
 }
 
@@ -208,7 +214,7 @@ test("the faults stay in the window, begin with the leader, and close after use"
 
 test("a link from the beginning plays everything that was done", async () => {
   const { page, problems, close } = await open("?scene=one-order", { reducedMotion: "reduce" });
-  await page.getByTestId("publish").click();
+  await publish(page);
   await page.locator(".cell.live").first().waitFor();
   await rest(page);
   await page.getByRole("button", { name: "Share", exact: true }).click();
