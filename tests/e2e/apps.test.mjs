@@ -32,9 +32,8 @@ journey("an app is added, its knob is turned, it is killed and comes back", asyn
   // What makes no sense is refused with a sentence, and the field says again what holds.
   await exact.fill("often");
   await exact.press("Enter");
-  await page.getByTestId("notice").getByText("10%").waitFor();
+  await page.getByTestId("knobs").getByRole("alert").getByText("10%").waitFor();
   assert.equal(await exact.inputValue(), "12%");
-  await page.getByRole("button", { name: "Dismiss" }).click();
 
   await page.getByRole("button", { name: "Kill worker-1" }).click();
   await page.getByRole("button", { name: "Restart worker-1" }).click();
