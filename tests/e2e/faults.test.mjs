@@ -6,7 +6,7 @@ import { after, before } from "node:test";
 import { accessibilityFindings } from "./support/browser.mjs";
 import {
   button, caption, cells, fault, hopForward, inspector, openMenu, openTab, output,
-  publishAndFollow, publishAndRest, rest, run, select, stageFor, stepUntil, tab, type, undo,
+  publishAndFollow, publishAndRest, rest, run, select, stageFor, stepUntil, tab, toEnd, type, undo,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
@@ -39,10 +39,12 @@ journey("a server that comes back catches up", async (page) => {
   await select(page, '.server:has-text("n3") [data-stop]', "n3");
   await button(page, "Kill n3").click();
   await page.locator(".server.down").waitFor();
+  await button(inspector(page), "Close").click();
   await publishAndRest(page);
   await select(page, ".tape [data-stop]", "ORDERS");
   assert.match(await tab(page, "Messages"), /n3\s+down\s+1\s+1 behind/);
-  await fault(page, "Restart n3", "us-east/n3");
+  await select(page, '.server:has-text("n3") [data-stop]', "n3");
+  await button(page, "Restart n3").click();
   await select(page, ".tape [data-stop]", "ORDERS");
   await rest(page);
   assert.match(await tab(page, "Messages"), /n3\s+follower\s+2\s+up to date/);
@@ -132,8 +134,10 @@ journey("a server's disk, clock and power, from the menu, by keyboard and by typ
   // At the console.
   await type(page, "fault power-cut us-east/n1");
   await page.locator('.server.down .wrong', { hasText: "down" }).waitFor();
-  assert.match(await caption(page), /the power fails/);
-  await page.locator("#console-input").press("Escape");
+  await rest(page);
+  await undo(page);
+  await stepUntil(page, /the power fails/, 3);
+  await toEnd(page);
   await type(page, "fault ls");
   await output(page).getByText("each disk write on us-east/n2 takes 50 ms").waitFor();
   await page.locator("#console-input").press("Escape");

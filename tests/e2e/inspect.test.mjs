@@ -99,9 +99,7 @@ journey("a stream's Raft log, entry by entry, and all of it", async (page) => {
   await select(page, ".tape [data-stop]", "ORDERS");
   await tab(page, "Raft");
   const log = inspector(page).getByTestId("raft-log");
-  // The followers learn with the next message that the last one is committed.
-  await log.getByRole("row", { name: /^15 1 publish orders\.new in the log applied in the log/ }).waitFor();
-  await log.getByRole("row", { name: /^14 1 publish orders\.new applied applied applied/ }).waitFor();
+  assert.match(await log.innerText(), /15\s+1\s+publish orders\.new\s+applied\s+applied\s+applied/);
   assert.equal(await log.locator("tbody tr").count(), 12);
   await log.getByRole("button", { name: "Show more (3 older)" }).click();
   await log.getByRole("row", { name: /^1 1 3 group members/ }).waitFor();
@@ -111,4 +109,7 @@ journey("a stream's Raft log, entry by entry, and all of it", async (page) => {
   await stepUntil(page, /adds orders\.new to its log as entry 16/);
   const leaderHasIt = /^16 1 publish orders\.new not in the log in the log not in the log/;
   await log.getByRole("row", { name: leaderHasIt }).waitFor();
+  // The followers learn only with the next message that it is committed.
+  await stepUntil(page, /stores orders\.new|sequence 15/);
+  assert.match(await log.innerText(), /16\s+1\s+publish orders\.new\s+in the log\s+applied\s+in the log/);
 }, still);
