@@ -1,15 +1,27 @@
-// Takes the README's still picture: node tests/e2e/screenshot.mjs [file], after cargo xtask build.
-// With reduced motion, packets are drawn at fixed places, so the picture is the same every time.
+// Takes the README's still pictures: node tests/e2e/screenshot.mjs [folder], after cargo xtask build.
+// With reduced motion, packets are drawn at fixed places, so the pictures are the same every time.
 
 import { stat } from "node:fs/promises";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { startHost } from "./support/host.mjs";
 import { launch, newPage, started } from "./support/browser.mjs";
-import { caption, publishAndRest, rest, run, type, typeAndFollow } from "./support/page.mjs";
+import { button, caption, drawn, fault, publishAndRest, rest } from "./support/page.mjs";
 
-const FILE = process.argv[2] ?? fileURLToPath(new URL("../../docs/screenshot.png", import.meta.url));
+const FOLDER = process.argv[2] ?? fileURLToPath(new URL("../../docs", import.meta.url));
 /** The README should load quickly. */
 const MOST_BYTES = 300_000;
+
+async function save(page, name) {
+  const path = join(FOLDER, name);
+  await page.mouse.move(0, 0);
+  await page.evaluate(() => document.activeElement?.blur());
+  await drawn(page);
+  await page.screenshot({ path });
+  const { size } = await stat(path);
+  console.log(`${path}: ${Math.round(size / 1000)} kB; ${await caption(page)}`);
+  if (size > MOST_BYTES) throw new Error(`more than ${MOST_BYTES} bytes`);
+}
 
 const host = await startHost();
 const browser = await launch();
@@ -17,29 +29,17 @@ try {
   const { page } = await newPage(browser, host.origin);
   await page.goto(`${host.url}?scene=one-order&motion=reduce&theme=dark`);
   await started(page);
-  await page.locator(".server").first().waitFor();
-  await type(page, "consumer add ORDERS reports --pull --ack explicit --wait 30s --defaults");
-  await run(page);
-  for (let n = 0; n < 4; n += 1) await publishAndRest(page);
-  for (const [count, ack] of [[2, ""], [1, "--no-ack"]]) {
-    await type(page, `consumer next ORDERS reports --count ${count} ${ack}`);
-    await run(page);
-  }
-  await page.locator("#console-input").press("Escape");
-  await typeAndFollow(page, `pub -J orders.paid '{"id":101}'`);
-  await page.locator(".tape__row").first().focus();
-  await page.keyboard.press("Enter");
-  // The leader has just sent the order to its followers.
-  for (let n = 0; n < 30 && !/adds .* log/.test(await caption(page)); n += 1) {
-    await page.getByRole("button", { name: "One hop forward" }).click();
-    await rest(page);
-  }
-  await page.mouse.move(720, 4);
-  await page.evaluate(() => document.activeElement?.blur());
-  await page.screenshot({ path: FILE });
-  const { size } = await stat(FILE);
-  console.log(`${FILE}: ${Math.round(size / 1000)} kB; ${await caption(page)}`);
-  if (size > MOST_BYTES) throw new Error(`more than ${MOST_BYTES} bytes`);
+  for (let n = 0; n < 3; n += 1) await publishAndRest(page);
+  await fault(page, /^Kill leader/);
+  await rest(page);
+  await publishAndRest(page);
+  await save(page, "screenshot.png");
+
+  await page.getByText("What if…", { exact: true }).click();
+  await button(page, "R1").click();
+  await page.getByTestId("difference").waitFor();
+  await rest(page);
+  await save(page, "what-if.png");
 } finally {
   await browser.close();
   await host.stop();
