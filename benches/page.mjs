@@ -117,7 +117,8 @@ async function hour() {
   const opened = await open("?resume=1", { link: `3.${body}`, position: HOUR, panels: {} });
   const { page, metrics } = opened;
   async function memory(when) {
-    const bytes = (await page.evaluate(() => bench.memory.buffer.byteLength)) + (await metrics()).JSHeapTotalSize;
+    const module = await page.evaluate(() => bench.memory.buffer.byteLength);
+    const bytes = module + (await metrics()).JSHeapTotalSize;
     console.log(`memory ${when}: ${Math.round(bytes / 1e6)} MB`);
   }
   await rest(page);

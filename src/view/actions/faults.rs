@@ -296,6 +296,7 @@ mod tests {
         let process = "us-east/n1".to_owned();
         let give = |player: &mut Player, input| {
             player.dispatch(PlayerCommand::ApplyInput(input));
+            player.dispatch(PlayerCommand::Skip);
             let model = player.view_model();
             let server = player.world().process("us-east/n1").unwrap();
             let hex = model.stage.servers.iter().find(|hex| hex.process == server).unwrap();

@@ -127,7 +127,9 @@ impl Player {
         let lesson = lesson.flat_map(|own| own.entries().iter().map(move |entry| (own, entry)));
         let lesson = lesson.filter(|(_, entry)| entry.position < until);
         let own = timeline.console();
-        let typed = own.entries().iter().map(|entry| (own, entry));
+        // A talk rests just before its next action, which the audience should not read yet.
+        let is_next = |entry: &Entry| timeline.is_on_talk() && entry.position >= world.position();
+        let typed = own.entries().iter().filter(|entry| !is_next(entry)).map(|entry| (own, entry));
         let mut output: Vec<(Entry, Output)> = lesson
             .chain(typed)
             .filter(|(_, entry)| entry.is_visible_at(world.position()))

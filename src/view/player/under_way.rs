@@ -194,7 +194,12 @@ impl Found<'_> {
         let Some(best) = stream.best().filter(|_| stream.leader().is_some()) else { return };
         let (store, config) = (best.stream.store(), best.stream.config());
         let with_ttl = store.ttls().next().and_then(|(_, seq)| get(best.stream, seq));
-        let first = store.iter_from(0).take(1).chain(with_ttl);
+        // A key expires with its newest revision; the older ones go unnoticed.
+        let is_bucket = matches!(BucketKind::of_name(stream.name), Some(BucketKind::Bucket(_)));
+        let oldest = store.iter_from(0).find(|one| {
+            !is_bucket || store.last_of(&one.subject).is_some_and(|last| last.seq == one.seq)
+        });
+        let first = oldest.into_iter().chain(with_ttl);
         let first = first.filter_map(|one| Some((Revision::of(one).expires(config)?.0, one)));
         let Some((at, message)) = first.min_by_key(|(at, _)| *at) else { return };
         let what = match SubjectKind::of(&message.subject) {

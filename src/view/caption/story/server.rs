@@ -12,6 +12,7 @@ use crate::server::{Frame, Note, Removal, RouteOp};
 use crate::view::caption::note::has_resigned;
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content::newest;
+use crate::world::StreamView;
 use crate::world::bucket::{BucketKind, Revision, SubjectKind};
 
 use super::call::{AppCall, is_routine};
@@ -251,6 +252,16 @@ fn lost<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Template<'a>>
     }
 }
 
+/// Returns whether a bucket has a revision of a key after this one. The key may be given as its subject.
+fn has_newer(bucket: &StreamView<'_>, key: &str, revision: u64) -> bool {
+    let subject = match (SubjectKind::of(key), BucketKind::of_name(bucket.name)) {
+        (None, Some(kind)) => format!("$KV.{}.{key}", kind.name()),
+        _ => key.to_owned(),
+    };
+    let last = bucket.best().and_then(|best| best.stream.store().last_of(&subject));
+    last.is_some_and(|last| last.seq > revision)
+}
+
 fn removed<'a>(
     cx: &Context<'a>,
     stream: &'a Arc<str>,
@@ -271,12 +282,16 @@ fn removed<'a>(
     });
     match (reason, place) {
         (Removal::Age, _) if matches!(BucketKind::of_name(stream), Some(BucketKind::Bucket(_))) => {
+            let known = Some(subject)
+                .filter(|known| !known.is_empty())
+                .or_else(|| written(cx, stream, seq));
+            // The key lives on in its newest revision.
+            if count == 1 && known.is_some_and(|key| has_newer(&view, key, seq)) {
+                return None;
+            }
             let Some(old) = cx.message(stream, seq).map(Revision::of) else {
                 // It had only this replica.
-                let key = Some(subject)
-                    .filter(|known| !known.is_empty())
-                    .or_else(|| written(cx, stream, seq));
-                let key = key.map_or(Word::Said("a key"), Word::Name);
+                let key = known.map_or(Word::Said("a key"), Word::Name);
                 return match config.max_age() {
                     Some(ttl) if count == 1 => {
                         let text = "expired|No one has written {} for {}, so it expires";

@@ -80,6 +80,18 @@ fn a_value_is_put_watched_and_expires_when_the_user_lets_the_time_pass() {
 }
 
 #[test]
+fn a_key_expires_with_its_newest_revision() {
+    for replicas in [1, 3] {
+        let mut player = player();
+        let add = format!("nats kv add prices --ttl 1m --history 5 --replicas {replicas}");
+        run(&mut player, &[&add, "nats kv put prices tea 3", "nats kv put prices tea 4"]);
+        player.dispatch(PlayerCommand::Play);
+        ends_with(&watch(&mut player), &["No one has written tea for"]);
+        assert!(player.view_model().playback.at_rest, "R{replicas}: {}", outlook(&mut player));
+    }
+}
+
+#[test]
 fn a_lost_update_names_the_one_who_was_first() {
     let lines = [
         "nats kv add stock",

@@ -107,7 +107,9 @@ fn a_key_keeps_its_row_when_others_come() {
     let row_of = |player: &mut Player, key: &str| {
         let stage = player.view_model().stage;
         let rows = &stage.tapes[0].card.as_ref().unwrap().rows;
-        rows.iter().map(|row| row.words[0].clone()).find(|name| name.text == key).unwrap()
+        let name = rows.iter().map(|row| &row.words[0]).find(|name| name.text == key).unwrap();
+        // On the card, which grows with its keys.
+        (name.at.x, (name.at.y - stage.tapes[0].rect.y).round())
     };
     let before = row_of(&mut player, "db.port");
     publish(&mut player, "$KV.config.a.first.by.name", &[], "x");
