@@ -97,7 +97,7 @@ journey("a frozen leader is replaced, and goes on as a follower", async (page) =
   assert.equal(await cells(page), 2);
 }, still);
 
-journey("everything is healed by one press, which is offered only while something is broken", async (page) => {
+journey("everything is healed by one press, offered only while something is broken", async (page) => {
   const heal = button(await openMenu(page, "Faults"), "Heal all");
   await button(page, "Cut n1–n2").waitFor();
   assert.equal(await heal.count(), 0);
