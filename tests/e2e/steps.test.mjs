@@ -7,7 +7,7 @@ import { startHost } from "./support/host.mjs";
 import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
 import {
   button, caption, cells, clock, fault, hopForward, inspector, more, openMenu, openTab, publish,
-  publishAndRest, rest, select, stageFor, timeline, type,
+  publishAndRest, rest, select, stageFor, timeline, toBeginning, type,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
@@ -124,7 +124,8 @@ journey("a leader is killed between append and reply, as set in advance", async 
   await page.getByRole("menuitem", { name: "Kill after it appends, before it replies" }).click();
   await publish(page);
   await rest(page);
-  await press(page, "Home");
+  // On a part of the stage, the arrows would move the focus.
+  await toBeginning(page);
   const said = await pressUntil(page, /crashes/, { key: "ArrowRight" });
   assert.ok(said.length <= 3, said.join("\n"));
   assert.equal(await cells(page), 0);
