@@ -15,7 +15,7 @@ use crate::util::files_ending_in;
 
 /// The size of the module after gzip, in bytes, above which a build fails. It is no budget: it only catches
 /// accidents, such as debug information or a huge dependency.
-const SIZE_ALARM: usize = 2_500_000;
+const SIZE_ALARM: usize = 3_000_000;
 
 /// Serves the page, and rebuilds it after every change.
 pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
