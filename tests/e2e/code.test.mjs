@@ -55,7 +55,7 @@ journey("an action appears as code, with the forms that fail", async (page) => {
   await rest(page);
   await calls(page).locator("pre", { hasText: "create_key_value(" }).waitFor();
   await calls(page).getByText("A common mistake with this call").click();
-  await calls(page).getByText("With nats-py 2.16 it is").waitFor();
+  await calls(page).getByText("With nats-py 2.16, don't write").waitFor();
 
   await type(page, 'await kv.put("db.host", b"db-1")');
   await output(page).getByText("nats kv put config db.host db-1").waitFor();
