@@ -129,8 +129,9 @@ journey("a leader is killed between append and reply, as set in advance", async 
   const said = await pressUntil(page, /crashes/, { key: "ArrowRight" });
   assert.ok(said.length <= 3, said.join("\n"));
   assert.equal(await cells(page), 0);
-  await pressUntil(page, /leads ORDERS|majority/, { key: "ArrowRight" });
-  await press(page, "End");
+  await pressUntil(page, /asks for votes/, { key: "ArrowRight" });
+  await pressUntil(page, /is stored, although checkout never got an ack/, { key: "ArrowRight", most: 2 });
+  assert.equal(await page.locator(".server.crowned:not(.down)").count(), 1);
   assert.equal(await cells(page), 1, "the order is stored, although there was no ack");
 }, still);
 
