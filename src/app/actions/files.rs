@@ -326,10 +326,10 @@ impl FileState {
         let (name, size) = (file.name.clone(), file.size);
         self.player.add_file(Arc::clone(&file));
         let input = put(&client, bucket, Content::File(file), &name);
-        let op = self.player.start_operation(process, input);
-        if let (Some(op), true) = (op, size > WATCHED) {
-            self.player.dispatch(PlayerCommand::RunOperation(process, op));
-        }
+        self.player.dispatch(match size > WATCHED {
+            true => PlayerCommand::RunOperation(process, input),
+            false => PlayerCommand::ApplyInput(input),
+        });
     }
 
     /// Cancels a transfer. The chunks of a cancelled upload stay in the stream as orphans.
@@ -342,9 +342,8 @@ impl FileState {
     fn fetch(self, client: &(ProcId, String), bucket: &str, name: &str) {
         self.note.set(None);
         let (process, client) = client;
-        if let Some(op) = self.player.start_operation(*process, get(client, bucket, name)) {
+        if let Some(op) = self.player.run_operation(*process, get(client, bucket, name)) {
             self.wanted.set(Some((*process, op)));
-            self.player.dispatch(PlayerCommand::RunOperation(*process, op));
         }
     }
 

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use crate::client::OpId;
 use crate::client::object::File;
 use crate::kernel::{BranchId, EventId, ProcId, Time};
 use crate::view::base::entity::Entity;
@@ -40,8 +39,8 @@ pub enum PlayerCommand {
     StepOver,
     /// Runs until no client operation is open.
     RunToIdle,
-    /// Runs to the end of this operation of a client.
-    RunOperation(ProcId, OpId),
+    /// Applies an input that starts an operation of this client, and runs to its end.
+    RunOperation(ProcId, Input),
     /// Goes to a position of this branch.
     SeekPosition(u64),
     /// Goes to a virtual time of this branch.

@@ -2,6 +2,7 @@
 //! until they are complete, and shown as highlights.
 
 use crate::console::Session;
+use crate::kernel::ProcId;
 use crate::view::Pace;
 use crate::view::actions::add_app::new_app;
 use crate::view::actions::run_until::suggestions;
@@ -21,12 +22,32 @@ impl Player {
         if self.notice.is_some() {
             return;
         }
-        self.act(false, |player| {
-            if let Some(line) = player.playback.echo(&input) {
-                player.lines.push(&line);
-            }
-            player.playback.apply_input(input);
-        });
+        self.act(false, |player| player.echo_and_apply(input));
+    }
+
+    fn echo_and_apply(&mut self, input: Input) {
+        if let Some(line) = self.playback.echo(&input) {
+            self.lines.push(&line);
+        }
+        self.playback.apply_input(input);
+    }
+
+    /// Starts an operation of a client and runs to its end. It does not look ahead, because that would do a
+    /// large transfer at once, without showing its progress.
+    pub(super) fn run_operation(&mut self, client: ProcId, input: Input) {
+        let op = self.next_op(client);
+        if self.playback.is_in_lesson() || self.world().check(&input).is_err() {
+            self.apply_input(input);
+            self.finish_pending_work();
+        } else {
+            self.notice = None;
+            self.playback.prepare_for_input();
+            self.echo_and_apply(input);
+            self.playback.file_moments();
+        }
+        if let Some(op) = op {
+            self.playback.run_operation(client, op);
+        }
     }
 
     /// Performs an action at the moment that the user sees, and plays its effects. A `typed` line is

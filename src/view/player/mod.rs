@@ -103,10 +103,6 @@ impl Player {
             self.playback.set_talk(false);
         }
         let was_showing = self.is_showing();
-        if matches!(command, PlayerCommand::RunOperation(..)) && !self.playback.is_in_lesson() {
-            // A large transfer is run only once, and shows its progress.
-            self.abandon_lookahead();
-        }
         if command.ends_stepping() {
             self.playback.set_stepping(false);
         }
@@ -132,7 +128,7 @@ impl Player {
             PlayerCommand::HopBack => playback.hop_back(),
             PlayerCommand::StepOver => playback.step_over(),
             PlayerCommand::RunToIdle => playback.run_to_idle(),
-            PlayerCommand::RunOperation(client, op) => playback.run_operation(client, op),
+            PlayerCommand::RunOperation(client, input) => self.run_operation(client, input),
             PlayerCommand::SeekPosition(position) => playback.seek(position),
             PlayerCommand::SeekTime(at) => playback.seek_time(at),
             PlayerCommand::SeekFraction(fraction) => playback.seek_fraction(fraction),

@@ -226,10 +226,10 @@ impl PlayerHandle {
         self.dispatch(PlayerCommand::AddFile(file));
     }
 
-    /// Makes a client do something, and returns the number of that operation.
-    pub(crate) fn start_operation(self, client: ProcId, input: Input) -> Option<OpId> {
+    /// Makes a client do something, runs to its end, and returns the number of that operation.
+    pub(crate) fn run_operation(self, client: ProcId, input: Input) -> Option<OpId> {
         let next = self.state.with_value(|state| state.player.next_op(client));
-        self.apply_input(input);
+        self.dispatch(PlayerCommand::RunOperation(client, input));
         next
     }
 
