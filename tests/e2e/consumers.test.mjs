@@ -58,7 +58,7 @@ journey("what is not acknowledged in time comes again, and why is told", async (
   await page.locator(".ring.queued").waitFor();
   await enter(page, "consumer next ORDERS reports --no-ack");
   await page.locator("#console-input").press("Escape");
-  await page.locator(".ring__again").waitFor();
+  await page.locator(".cell", { hasText: "2 deliveries" }).waitFor();
   await select(page, ".consumer [data-stop]", "reports");
   assert.match(await tab(page, "Ack pending"), /1\s+orders\.new\s+2\s+/);
 }, still);

@@ -7,7 +7,7 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { accessibilityFindings } from "./support/browser.mjs";
-import { enter, openTab, output, stageFor, type } from "./support/page.mjs";
+import { button, enter, inspector, openTab, output, stageFor, type } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 const options = { query: "?scene=object-store", reducedMotion: "reduce" };
@@ -116,7 +116,8 @@ journey("while a file is dragged the stage shows where it can be dropped, and ta
   const file = await download(page, () => wanted.click());
   assert.equal(digest(file.bytes), digest(bytes));
   // The same on the plain tape.
-  await page.getByRole("button", { name: "OBJ_assets: show the plain stream" }).click();
+  await button(inspector(page).getByRole("group", { name: "Shown as" }), "Stream").click();
+  await button(page, "OBJ_assets: show the object store").waitFor();
   const other = await dragged(page, "tape.bin", made(2_000, 6));
   await card.locator(".tape__row").dispatchEvent("drop", { dataTransfer: other });
   await page.getByRole("button", { name: /^Download tape\.bin/ }).waitFor({ timeout: 60_000 });
