@@ -132,7 +132,7 @@ journey("an application that watches knows what it has read", async (page) => {
   await page.locator(".app", { hasText: "host=db9" }).waitFor();
   await select(page, '.app [aria-label*="app api"]', "api");
   assert.match(await tab(page, "Now"), /db\.host\s+db9/);
-  assert.match(await inspector(page).getByTestId("knobs").innerText(), /Watches/);
+  assert.equal(await inspector(page).getByLabel("Keys to watch").inputValue(), "db.>");
 }, bucket);
 
 journey("who is elected wears a crown, and the other does not", async (page) => {
