@@ -92,7 +92,6 @@ fn the_demonstrations_answer_what_if() {
     let mut all = Vec::new();
     for lesson in all_in("demos") {
         for pair in answers(&lesson) {
-            println!("{}: {} {:?}", lesson.file, pair.sentence, pair.remarks);
             all.push((Arc::clone(&lesson.file), pair.sentence));
         }
     }
