@@ -65,8 +65,9 @@ async function open(query, session) {
 }
 
 const until = (page, condition, value) => page.waitForFunction(condition, value, { polling: 250 });
-/** Waits until the page asks for no more frames. */
-const rest = (page) => until(page, () => Date.now() - bench.last > 2000);
+/** Waits until the page has no work, and asks for no more frames. */
+const rest = (page) =>
+  until(page, () => !document.querySelector("[data-busy]") && Date.now() - bench.last > 2000);
 
 async function play(page, pace) {
   if (pace) await page.getByTestId("pace").selectOption(pace);
