@@ -14,7 +14,7 @@ const MARGIN: f64 = 24.0;
 /// The part of the picture that may be hidden at an edge without a sign: it is only the margin.
 const SLACK: f64 = 10.0;
 
-/// What the user wants to see. It outlasts changes of the picture and the window; [`Camera::on`] applies
+/// The user's zoom and pan. It outlasts changes of the picture and the window; [`Camera::on`] applies
 /// their limits.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Camera {

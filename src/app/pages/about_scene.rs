@@ -1,4 +1,4 @@
-//! What a scene says about itself: the first thing to try, over the stage, and the rest on request.
+//! A scene's introduction: the first thing to try, over the stage, and the rest on request.
 
 use leptos::prelude::*;
 

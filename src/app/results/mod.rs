@@ -23,7 +23,7 @@ const UPDATE: Duration = Duration::from_millis(250);
 /// The number of counts in the first of the two tables, which stand side by side in a low drawer.
 const FIRST_TABLE: usize = 6;
 
-/// What the parts of the tab share.
+/// The shared state of the tab's parts.
 #[derive(Clone, Copy)]
 struct Tab {
     player: PlayerHandle,

@@ -17,7 +17,7 @@ use crate::view::model::{Point, Rect, Stage as Picture};
 pub(super) struct Zoom {
     /// The stage's drawing.
     pub(super) svg: NodeRef<Svg>,
-    /// What is in view.
+    /// The visible part of the picture.
     pub(super) viewport: Memo<Viewport>,
     /// True if the last change is animated.
     pub(super) glides: RwSignal<bool>,

@@ -64,7 +64,7 @@ fn Work() -> impl IntoView {
     }
 }
 
-/// How often each outcome occurred, with a way into one such run once the work is over.
+/// The count of each outcome, with a way into one such run once the work is over.
 #[component]
 fn Seeds() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();

@@ -8,7 +8,7 @@ use crate::view::shapes::Icon;
 pub struct AddEntry {
     /// Its name.
     pub name: &'static str,
-    /// What it does, in a few words.
+    /// Its description, in a few words.
     pub about: &'static str,
     /// Its icon.
     pub icon: Icon,

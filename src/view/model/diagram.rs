@@ -31,7 +31,7 @@ pub struct Diagram {
     pub cursor_x: f64,
     /// The virtual times at the left and right edge.
     pub window: (Time, Time),
-    /// What is left out, in words: "Earlier events are not shown".
+    /// A note on omitted events: "Earlier events are not shown".
     pub truncated: Option<String>,
     /// The diagram in words.
     pub a11y: String,

@@ -45,7 +45,7 @@ pub struct Cell {
     pub kind: CellKind,
     /// The number on it, in its middle, on a live cell in [`Token::OnMark`].
     pub label: Label,
-    /// What is special about the message, after its number: "same as 3", "4 deliveries".
+    /// A note on the message, after its number: "same as 3", "4 deliveries".
     pub note: Option<Label>,
     /// The message's subject; empty for a gap.
     pub subject: String,
@@ -57,7 +57,7 @@ pub struct Cell {
     pub a11y: String,
 }
 
-/// How full a stream with a limit is.
+/// The fill level of a stream with a limit.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Fullness {
     /// The part of the row that is filled, from its left.

@@ -1,4 +1,4 @@
-//! What a lesson adds to the page: a column of text with the buttons that lead through it, and its steps in
+//! A lesson's parts of the page: a column of text with the buttons that lead through it, and its steps in
 //! the header.
 //!
 //! Reading order: `text` (with `parts`, `inline` and `code`), `navigation`, `steps`.
