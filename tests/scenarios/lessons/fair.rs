@@ -1,16 +1,12 @@
 //! Lessons are fair: a guess does not find the answer, a wrong way gets no tick, and a miss gets its reason.
 
-use std::fs;
-use std::path::Path;
-use std::sync::Arc;
-
 use windtunnel::lesson::attempt::{self, Attempt};
 use windtunnel::lesson::guessing::{self, GUESSES};
-use windtunnel::lesson::{Lesson, advice, wrong_ways};
+use windtunnel::lesson::{advice, wrong_ways};
 use windtunnel::view::LessonCommand;
 
 use super::learner::Learner;
-use super::{lessons, play, read, ways};
+use super::{lessons, play, published, read, ways};
 
 /// The generated ways that really do a task: the lesson, the task, and the end of the way.
 const RIGHT: &[(u32, usize, &str)] = &[
@@ -43,15 +39,6 @@ const RIGHT: &[(u32, usize, &str)] = &[
     (20, 2, "cli-ap-south> nats pub orders.other other"),
     (20, 3, "kv put config db.host other"),
 ];
-
-/// Returns all lessons and demonstrations.
-fn published() -> Vec<Arc<Lesson>> {
-    let demos = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("demos")).unwrap();
-    let demos = demos.map(|entry| entry.unwrap().path());
-    let demos = demos.filter(|path| path.extension().is_some_and(|extension| extension == "md"));
-    let demos = demos.map(|path| (path.display().to_string(), fs::read_to_string(path).unwrap()));
-    lessons().into_iter().chain(demos).map(|(name, text)| read(&name, &text)).collect()
-}
 
 #[test]
 fn no_guess_does_much_better_or_worse_than_chance() {

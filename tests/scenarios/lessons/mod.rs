@@ -22,25 +22,36 @@ use windtunnel::view::{LONGEST_WAIT_MS, pacing};
 
 use learner::Learner;
 
-/// Returns the name and the text of every lesson, in order.
-fn lessons() -> Vec<(String, String)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("lessons");
-    let mut files: Vec<(String, String)> = Vec::new();
-    for entry in fs::read_dir(folder).unwrap() {
+/// Returns the name and the text of every lesson in a folder, sorted by name.
+fn files_in(folder: &str) -> Vec<(String, String)> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap() {
         let path = entry.unwrap().path();
         if path.extension().is_some_and(|extension| extension == "md") {
-            let name = format!("lessons/{}", path.file_name().unwrap().to_string_lossy());
+            let name = format!("{folder}/{}", path.file_name().unwrap().to_string_lossy());
             files.push((name, fs::read_to_string(path).unwrap()));
         }
     }
+    assert!(!files.is_empty(), "there are no lessons in {folder}");
+    files.sort();
+    files
+}
+
+/// Returns the name and the text of every lesson, in order.
+fn lessons() -> Vec<(String, String)> {
+    let mut files = files_in("lessons");
     // By their numbers: lesson 10 comes after lesson 9.
     let number = |name: &str| -> u32 {
         let name = name.trim_start_matches("lessons/");
         name.split('-').next().and_then(|number| number.parse().ok()).unwrap_or(0)
     };
     files.sort_by_key(|(name, _)| number(name));
-    assert!(!files.is_empty(), "there are no lessons");
     files
+}
+
+/// Returns all lessons and demonstrations.
+fn published() -> Vec<Arc<Lesson>> {
+    lessons().into_iter().chain(files_in("demos")).map(|(name, text)| read(&name, &text)).collect()
 }
 
 fn read(name: &str, text: &str) -> Arc<Lesson> {

@@ -1,7 +1,5 @@
 //! What-ifs of lessons and demonstrations.
 
-use std::fs;
-use std::path::Path;
 use std::sync::Arc;
 
 use windtunnel::lesson::link::SceneRef;
@@ -10,18 +8,7 @@ use windtunnel::view::Player;
 use windtunnel::view::what_if::{OnStage, PairModel, WhatIf};
 use windtunnel::world::what_if::{Repeat, Study};
 
-/// Returns the lessons in a folder.
-fn all_in(folder: &str) -> Vec<Arc<Lesson>> {
-    let entries = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap();
-    let mut paths: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
-    paths.retain(|path| path.extension().is_some_and(|end| end == "md"));
-    paths.sort();
-    let read = |path: &Path| {
-        let file = format!("{folder}/{}", path.file_name().unwrap().to_string_lossy());
-        Arc::new(Lesson::parse(&file, &fs::read_to_string(path).unwrap()).unwrap())
-    };
-    paths.iter().map(|path| read(path)).collect()
-}
+use super::{files_in, published, read};
 
 /// Chooses each ready value for the first thing of each row, at the beginning of a demonstration.
 fn answers(lesson: &Arc<Lesson>) -> Vec<PairModel> {
@@ -44,7 +31,7 @@ fn answers(lesson: &Arc<Lesson>) -> Vec<PairModel> {
 
 #[test]
 fn without_a_change_every_lesson_and_demonstration_has_the_same_digest() {
-    for lesson in ["lessons", "demos"].into_iter().flat_map(all_in) {
+    for lesson in published() {
         let mut autoplay = Autoplay::new(&lesson).unwrap();
         while autoplay.advance(&mut |_| {}) {}
         let script = Study::new(Autoplay::whole_run(&lesson).unwrap()).unwrap().finish();
@@ -90,7 +77,8 @@ const ANSWERS: &[(&str, &str)] = &[
 #[test]
 fn the_demonstrations_answer_what_if() {
     let mut all = Vec::new();
-    for lesson in all_in("demos") {
+    for (name, text) in files_in("demos") {
+        let lesson = read(&name, &text);
         for pair in answers(&lesson) {
             all.push((Arc::clone(&lesson.file), pair.sentence));
         }
