@@ -7,6 +7,7 @@ use crate::view::PlayerCommand;
 use crate::view::model::lesson::{LessonView, NextStep};
 use crate::view::model::{Caption as CaptionModel, CaptionSpan};
 
+use crate::app::actions::entity_link::entity_link;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::panels::{DrawerTab, Panels};
 use crate::app::widgets::icon::Icon;
@@ -49,7 +50,6 @@ pub(crate) fn Caption() -> impl IntoView {
                 type="button"
                 class="btn ghost caption__skip"
                 class:absent=move || !can_skip.get()
-                data-testid="skip"
                 aria-label="Skip ahead"
                 on:click=move |_| player.dispatch(PlayerCommand::Skip)
             >
@@ -66,7 +66,7 @@ fn opening(lesson: &LessonView) -> String {
     let text = match lesson.next {
         _ if lesson.step == 0 => Some(&*lesson.summary),
         NextStep::Choose => Some("Answer the question to see what happens."),
-        NextStep::Do => Some("It's your turn. Then see here what happens."),
+        NextStep::Do => Some("It's your turn. The result will appear here."),
         _ => lesson.steps.get(lesson.step).map(|step| &*step.title),
     };
     text.unwrap_or_default().to_owned()
@@ -80,25 +80,11 @@ fn sentence(player: PlayerHandle, caption: Memo<CaptionModel>) -> impl IntoView 
 }
 
 fn part(player: PlayerHandle, span: &CaptionSpan) -> AnyView {
-    let (entity, text) = match span {
-        CaptionSpan::Text(text) => return view! { <span>{text.clone()}</span> }.into_any(),
-        CaptionSpan::Code(text) => return view! { <code>{text.clone()}</code> }.into_any(),
-        CaptionSpan::Entity { entity, text } => (entity, text.clone()),
-    };
-    let hover = move |entity| player.dispatch(PlayerCommand::Hover(entity));
-    let (enter, focus, click) = (entity.clone(), entity.clone(), entity.clone());
-    view! {
-        <button
-            type="button"
-            class="entity"
-            on:pointerenter=move |_| hover(Some(enter.clone()))
-            on:pointerleave=move |_| hover(None)
-            on:focus=move |_| hover(Some(focus.clone()))
-            on:blur=move |_| hover(None)
-            on:click=move |_| player.select(Some(click.clone()))
-        >
-            {text}
-        </button>
+    match span {
+        CaptionSpan::Text(text) => view! { <span>{text.clone()}</span> }.into_any(),
+        CaptionSpan::Code(text) => view! { <code>{text.clone()}</code> }.into_any(),
+        CaptionSpan::Entity { entity, text } => {
+            entity_link(player, entity.clone(), text.clone(), "entity".to_owned())
+        }
     }
-    .into_any()
 }

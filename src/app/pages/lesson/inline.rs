@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 
 use crate::view::model::lesson::WordsView;
-use crate::view::{Entity, PlayerCommand};
 
 use crate::app::actions::command_link::command;
+use crate::app::actions::entity_link::entity_link;
 use crate::app::state::handle::PlayerHandle;
 
 /// The beginning of a console command in a text.
@@ -48,7 +48,7 @@ fn styled_span(player: PlayerHandle, words: WordsView) -> AnyView {
     let class = style(&words);
     let WordsView { text, entity, url, .. } = words;
     match (entity, url) {
-        (Some(entity), _) => entity_button(player, entity, text, class).into_any(),
+        (Some(entity), _) => entity_link(player, entity, text, format!("word {class}")),
         (None, Some(url)) => {
             view! { <a href=url target="_blank" rel="noopener" class=class>{text}</a> }.into_any()
         }
@@ -78,28 +78,5 @@ fn styled(class: &'static str, text: String) -> AnyView {
         "em" => view! { <em>{text}</em> }.into_any(),
         "code" => view! { <code>{text}</code> }.into_any(),
         _ => text.into_any(),
-    }
-}
-
-fn entity_button(
-    player: PlayerHandle,
-    entity: Entity,
-    text: String,
-    class: &'static str,
-) -> impl IntoView {
-    let (over, focus, chosen) = (entity.clone(), entity.clone(), entity);
-    let hover = move |entity| player.dispatch(PlayerCommand::Hover(entity));
-    view! {
-        <button
-            type="button"
-            class=format!("word {class}")
-            on:pointerenter=move |_| hover(Some(over.clone()))
-            on:pointerleave=move |_| hover(None)
-            on:focus=move |_| hover(Some(focus.clone()))
-            on:blur=move |_| hover(None)
-            on:click=move |_| player.select(Some(chosen.clone()))
-        >
-            {text}
-        </button>
     }
 }
