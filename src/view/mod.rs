@@ -6,8 +6,8 @@
 //! ever flows back into the engine.
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
-//! `camera`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`, `inspect`, `lesson_panel`,
-//! `results`, `player`, `what_if`.
+//! `camera`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`, `inspect`,
+//! `lesson_panel`, `results`, `player`, `what_if`.
 
 pub mod actions;
 pub mod base;

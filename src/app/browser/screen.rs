@@ -1,9 +1,9 @@
-//! The widths of the window at which the style sheets arrange the panels differently.
+//! The sizes of the window at which the style sheets arrange the panels differently.
 
 use leptos::prelude::*;
 use leptos_use_media_query::use_media_query;
 
-/// The class of the window's width, as a context.
+/// The class of the window's size, as a context.
 #[derive(Clone, Copy)]
 pub(crate) struct Screen {
     narrow: Signal<bool>,
@@ -12,7 +12,7 @@ pub(crate) struct Screen {
 }
 
 impl Screen {
-    /// Starts to follow the window's width.
+    /// Starts to follow the window's size.
     pub(crate) fn new() -> Self {
         Self {
             narrow: use_media_query("(width < 1200px)"),
@@ -21,7 +21,7 @@ impl Screen {
         }
     }
 
-    /// Returns whether the inspector covers the text, without subscribing to changes.
+    /// Returns whether the inspector would cover a lesson's text, without subscribing to changes.
     pub(crate) fn is_narrow(self) -> bool {
         self.narrow.get_untracked()
     }

@@ -1,4 +1,4 @@
-//! The panels around the stage: console, sequence diagram, wire view.
+//! The tabs of the drawer (console, sequence diagram, wire view, legend), and the panel of code.
 
 pub(crate) mod code;
 pub(crate) mod console;

@@ -1,5 +1,4 @@
-//! What is below the stage in sandbox, lesson, talk and embed: the caption, and the playback bar with its
-//! timeline and its menu.
+//! The caption and the playback bar, which are below the stage in sandbox, lesson, talk and embed.
 
 mod bar;
 mod caption;

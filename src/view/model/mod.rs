@@ -88,7 +88,7 @@ pub struct ViewModel {
     pub hover: Option<Entity>,
     /// The lesson panel, if a lesson is played.
     pub lesson: Option<Arc<LessonView>>,
-    /// The status line.
+    /// The seed and the digest of the run.
     pub status: Status,
     /// The text of the live region; a new `serial` means it is to be announced, at most every 500 ms.
     pub announcement: Announcement,
@@ -96,7 +96,7 @@ pub struct ViewModel {
     pub notice: Option<String>,
 }
 
-/// The status line.
+/// The numbers by which two runs can be compared.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Status {
     /// The world's seed.
