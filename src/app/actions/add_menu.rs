@@ -15,9 +15,9 @@ use crate::app::widgets::popover::Popover;
 pub(crate) fn AddMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let overlays = expect_context::<Overlays>();
-    let done = RwSignal::new(0);
+    let done = Trigger::new();
     let add = move |adds: Adds| {
-        done.update(|n| *n += 1);
+        done.notify();
         match adds {
             Adds::App(kind) => player.dispatch(PlayerCommand::AddApp(kind)),
             // The menu takes the focus to its button first, then the form takes it from there.
@@ -46,7 +46,7 @@ pub(crate) fn AddMenu() -> impl IntoView {
             </div>
         }
     };
-    let button = view! { {Icon::Heal.view()}<span>"Add"</span> };
+    let button = view! { {Icon::Plus.view()}<span>"Add"</span> };
     view! {
         <Popover class="menu-button add" button=button.into_any() done>
             {GROUPS.into_iter().map(group).collect_view()}

@@ -21,7 +21,7 @@ use crate::app::widgets::popover::Popover;
 pub(crate) fn FaultsMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let count = Memo::new(move |_| player.model.read().faults.active.len());
-    let (open, done) = (RwSignal::new(false), RwSignal::new(0_u32));
+    let (open, done) = (RwSignal::new(false), Trigger::new());
     let button = view! {
         <span>"Faults"</span>
         {move || {
@@ -46,25 +46,25 @@ pub(crate) fn FaultsMenu() -> impl IntoView {
 
 /// The active faults, if there are any.
 #[component]
-fn Active(done: RwSignal<u32>) -> impl IntoView {
+fn Active(done: Trigger) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let active = Memo::new(move |_| player.model.read().faults.active.clone());
     let heal_all = move |_| {
         player.apply_input(Input::HealAll);
-        done.update(|n| *n += 1);
+        done.notify();
     };
     view! {
         <section class="fault-list__part" data-testid="broken" hidden=move || active.with(Vec::is_empty)>
             <h2 class="kick">"Active faults"</h2>
             {move || list(player, active.get(), done)}
-            <button type="button" class="btn" on:click=heal_all>{Icon::Heal.view()}<span>"Heal all"</span></button>
+            <button type="button" class="btn" on:click=heal_all>{Icon::Plus.view()}<span>"Heal all"</span></button>
         </section>
     }
 }
 
 /// The faults that need no selection.
 #[component]
-fn Usual(done: RwSignal<u32>) -> impl IntoView {
+fn Usual(done: Trigger) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let actions = Memo::new(move |_| quick_faults(&player.model.read().stage));
     view! {
@@ -77,7 +77,7 @@ fn Usual(done: RwSignal<u32>) -> impl IntoView {
 
 /// The faults of the selected thing. The menu covers the stage, so it has a list to select from.
 #[component]
-fn OfSelection(done: RwSignal<u32>) -> impl IntoView {
+fn OfSelection(done: Trigger) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let selected = Memo::new(move |_| player.model.read().selection.as_ref().map(Entity::id));
     let things = Memo::new(move |_| {
@@ -112,11 +112,11 @@ fn OfSelection(done: RwSignal<u32>) -> impl IntoView {
 }
 
 /// Returns a button for each action.
-fn buttons(player: PlayerHandle, actions: Memo<Vec<Action>>, done: RwSignal<u32>) -> impl IntoView {
+fn buttons(player: PlayerHandle, actions: Memo<Vec<Action>>, done: Trigger) -> impl IntoView {
     let button = move |Action { label, fault, kind, input }: Action| {
         let apply = move |_| {
             player.apply_input(input.clone());
-            done.update(|n| *n += 1);
+            done.notify();
         };
         view! {
             <button type="button" class="btn" class:danger=fault on:click=apply>
@@ -130,7 +130,7 @@ fn buttons(player: PlayerHandle, actions: Memo<Vec<Action>>, done: RwSignal<u32>
 
 /// The two ways to a partition.
 #[component]
-fn Partition(done: RwSignal<u32>) -> impl IntoView {
+fn Partition(done: Trigger) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let overlays = expect_context::<Overlays>();
     let parties = Memo::new(move |_| player.model.read().faults.parties.clone());
@@ -143,12 +143,12 @@ fn Partition(done: RwSignal<u32>) -> impl IntoView {
         if !one.is_empty() && !other.is_empty() {
             let silent = overlays.silent.get_untracked();
             player.apply_input(Input::Fault(partition(&[one, other], silent)));
-            done.update(|n| *n += 1);
+            done.notify();
         }
     };
     let draw = move |_| {
         overlays.cutting.set(true);
-        done.update(|n| *n += 1);
+        done.notify();
     };
     let idle = move || {
         let count = ticked.with(Vec::len);
@@ -178,13 +178,13 @@ fn Partition(done: RwSignal<u32>) -> impl IntoView {
 
 /// Returns the active faults. The panel closes when one is selected or the last one is healed; until then,
 /// the next one can be healed.
-fn list(player: PlayerHandle, active: Vec<ActiveFault>, done: RwSignal<u32>) -> AnyView {
+fn list(player: PlayerHandle, active: Vec<ActiveFault>, done: Trigger) -> AnyView {
     let is_last = active.len() == 1;
     let rows = active.into_iter().map(|ActiveFault { text, entity, heal_inputs }| {
         let label = format!("Heal: {text}");
         let show = move |_| {
             player.select(Some(entity.clone()));
-            done.update(|n| *n += 1);
+            done.notify();
         };
         view! {
             <li>
@@ -194,12 +194,12 @@ fn list(player: PlayerHandle, active: Vec<ActiveFault>, done: RwSignal<u32>) -> 
                         let heal = move |_| {
                             heal_inputs.iter().for_each(|input| player.apply_input(input.clone()));
                             if is_last {
-                                done.update(|n| *n += 1);
+                                done.notify();
                             }
                         };
                         view! {
                             <button type="button" class="btn ghost" aria-label=label on:click=heal>
-                                {Icon::Heal.view()}
+                                {Icon::Plus.view()}
                                 <span>"Heal"</span>
                             </button>
                         }

@@ -223,7 +223,7 @@ fn downloads(
     objects: Vec<(String, u64, String)>,
 ) -> impl IntoView {
     view! {
-        <ul class="drop__note" aria-label="Download" data-testid="downloads">
+        <ul class="drop__note" aria-label="Download">
             {objects
                 .into_iter()
                 .map(|(name, _, size)| {

@@ -14,7 +14,7 @@ use crate::app::state::handle::PlayerHandle;
 pub(crate) fn view_switch(player: PlayerHandle, stream: Entity, shown: ShownAs) -> impl IntoView {
     let words = shown.words.into_iter().enumerate();
     view! {
-        <div class="shown-as" role="group" aria-label="Shown as" data-testid="shown-as">
+        <div class="shown-as" role="group" aria-label="Shown as">
             {words
                 .map(|(n, word)| {
                     let on = (n == 1) == shown.plain;

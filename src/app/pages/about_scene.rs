@@ -17,11 +17,11 @@ use crate::app::widgets::popover::Popover;
 pub(super) fn AboutScene() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let scene = player.scene()?;
-    let done = RwSignal::new(0);
+    let done = Trigger::new();
     // The effect of a command should be visible.
     let on_click = move |event: web_sys::MouseEvent| {
         if closest(&event, "[role=button]").is_some() {
-            done.update(|n| *n += 1);
+            done.notify();
         }
     };
     let button = view! { "About"<span class="wide-word">" this scene"</span> };

@@ -78,18 +78,18 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
     let panels = expect_context::<Panels>();
     let in_lesson = expect_context::<LessonLoader>().in_lesson;
     let reduced = player.reduced_motion;
-    let done = RwSignal::new(0);
+    let done = Trigger::new();
     // The menu's button has the focus before a dialog opens, and gets it back afterwards.
     let dialog_item = move |name: &'static str, open: RwSignal<bool>| {
         let show = move |_| {
-            done.update(|n| *n += 1);
+            done.notify();
             request_animation_frame(move || open.set(true));
         };
         view! { <button type="button" class="btn ghost" aria-haspopup="dialog" on:click=show>{name}</button> }
     };
     let restart = move |_| {
         player.restart();
-        done.update(|n| *n += 1);
+        done.notify();
     };
     view! {
         <Popover class="more" button=Icon::More.view().into_any() name=Some("More".to_owned()) done>

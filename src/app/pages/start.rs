@@ -139,7 +139,7 @@ fn Hero() -> impl IntoView {
                 <ContextMenu/>
             </div>
             <div class="hero__play">
-                <button type="button" class="round play" aria-label=word title=word data-testid="hero-play" on:click=press>
+                <button type="button" class="round play" aria-label=word title=word on:click=press>
                     {move || {
                         if playback.get().0 { Icon::Pause.view() } else { Icon::Play.view() }
                     }}

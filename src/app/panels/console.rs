@@ -155,7 +155,7 @@ pub(crate) fn Console() -> impl IntoView {
                         .collect_view()
                 }}
             </div>
-            <div class="console__options" hidden=move || options.with(Vec::is_empty) data-testid="console-options">
+            <div class="console__options" hidden=move || options.with(Vec::is_empty)>
                 {move || options.get().into_iter().map(|option| view! { <span>{option}</span> }).collect_view()}
             </div>
             <div class="console__row">

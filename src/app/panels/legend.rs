@@ -33,7 +33,7 @@ pub(crate) fn Legend() -> impl IntoView {
     };
     view! {
         <div class="legend">
-            <fieldset class="legend__part legend__traffic">
+            <fieldset class="legend__part">
                 <legend class="kick">"Traffic that is shown"</legend>
                 <label class="check">
                     <input

@@ -33,14 +33,9 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let flag =
         move |of: fn(&PlaybackView) -> bool| Memo::new(move |_| of(&player.model.read().playback));
-    let (playing, at_rest) = (flag(|bar| bar.playing), flag(|bar| bar.at_rest));
-    let can_play = flag(|bar| {
-        !bar.at_rest || !bar.events.is_empty() || matches!(bar.pace, Pace::Clock { .. })
-    });
-    let repeats = flag(|bar| {
-        bar.at_rest && !bar.events.is_empty() && matches!(bar.pace, Pace::Highlights { .. })
-    });
-    let can_forward = Memo::new(move |_| !at_rest.get());
+    let playing = flag(|bar| bar.playing);
+    let (can_play, repeats) = (flag(PlaybackView::can_play), flag(PlaybackView::repeats));
+    let can_forward = flag(|bar| !bar.at_rest);
     let play = move || match (playing.get(), repeats.get()) {
         (true, _) => ("Pause", Icon::Pause),
         (_, true) => ("Show again", Icon::Restart),

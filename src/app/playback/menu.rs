@@ -1,5 +1,4 @@
-//! The menu of the playback bar: single messages, running until something happens, undo, the other runs,
-//! details and the seed.
+//! The menu of the playback bar: hops, *Run until*, undo, the other runs, details and the seed.
 
 use leptos::prelude::*;
 
@@ -15,7 +14,7 @@ use crate::app::widgets::popover::Popover;
 #[component]
 pub(super) fn PlaybackMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let (open, done) = (RwSignal::new(false), RwSignal::new(0_u32));
+    let (open, done) = (RwSignal::new(false), Trigger::new());
     let button = Icon::More.view().into_any();
     let name = Signal::stored(Some("More playback controls".to_owned()));
     view! {
@@ -43,10 +42,10 @@ fn steps(player: PlayerHandle) -> impl IntoView {
 }
 
 /// Returns the conditions to run to. A chosen one is typed at the console, where others can be typed, too.
-fn until(player: PlayerHandle, done: RwSignal<u32>) -> impl IntoView {
+fn until(player: PlayerHandle, done: Trigger) -> impl IntoView {
     let run = move |name: &'static str, command: PlayerCommand| {
         let press = move |_| {
-            done.update(|count| *count += 1);
+            done.notify();
             player.dispatch(command.clone());
         };
         view! { <button type="button" class="menu__item" on:click=press>{name}</button> }
@@ -55,7 +54,7 @@ fn until(player: PlayerHandle, done: RwSignal<u32>) -> impl IntoView {
         let line = format!("until {}", found.condition);
         let hint = line.clone();
         let press = move |_| {
-            done.update(|count| *count += 1);
+            done.notify();
             player.enter_line(&line);
         };
         view! { <button type="button" class="menu__item" title=hint on:click=press>{found.label}</button> }
@@ -71,12 +70,12 @@ fn until(player: PlayerHandle, done: RwSignal<u32>) -> impl IntoView {
 }
 
 /// Returns undo, and the branches: an action in the past begins a new one, and the old future stays.
-fn runs(player: PlayerHandle, done: RwSignal<u32>) -> impl IntoView {
+fn runs(player: PlayerHandle, done: Trigger) -> impl IntoView {
     let can_undo = Memo::new(move |_| player.model.read().playback.can_undo);
     let branches = Memo::new(move |_| player.model.read().playback.branches.clone());
     let item = move |BranchInfo { id, name, from, current }| {
         let press = move |_| {
-            done.update(|count| *count += 1);
+            done.notify();
             player.dispatch(PlayerCommand::SwitchBranch(id));
         };
         let text = match from {

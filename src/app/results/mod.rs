@@ -120,7 +120,7 @@ pub(crate) fn ResultsTab() -> impl IntoView {
         None => view! { <Charts tab/> }.into_any(),
     };
     let back = move || {
-        let label = format!("Back to {}", clock(tab.origin.get()?.1.at).0);
+        let label = format!("Back to {}", clock(tab.origin.get()?.1.at));
         Some(view! {
             <div class="results__back">
                 <button type="button" class="btn pri" on:click=move |_| tab.go_back()>{label}</button>

@@ -38,7 +38,7 @@ pub(crate) fn PlayArea(
             {move || {
                 passing
                     .get()
-                    .map(|time| view! { <p class="passing" data-testid="passing">{Icon::Skip.view()}{time}</p> })
+                    .map(|time| view! { <p class="passing">{Icon::Skip.view()}{time}</p> })
             }}
             {move || {
                 busy.get()

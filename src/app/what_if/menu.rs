@@ -11,9 +11,9 @@ use crate::app::widgets::popover::Popover;
 #[component]
 pub(crate) fn WhatIfMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let (open, done) = (RwSignal::new(false), RwSignal::new(0));
+    let (open, done) = (RwSignal::new(false), Trigger::new());
     let try_seeds = move |_| {
-        done.update(|n| *n += 1);
+        done.notify();
         player.command_what_if(WhatIf::try_seeds);
     };
     let contents = move || {
@@ -47,7 +47,7 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
 
 /// A kind of change: the thing to change, its ready values, and a field for others.
 #[component]
-fn Row(row: MenuRow, done: RwSignal<u32>) -> impl IntoView {
+fn Row(row: MenuRow, done: Trigger) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let MenuRow { kind, title, takes_text, targets } = row;
     let chosen = RwSignal::new(0_usize);
@@ -66,7 +66,7 @@ fn Row(row: MenuRow, done: RwSignal<u32>) -> impl IntoView {
     let target = Memo::new(move |_| targets.get(chosen.get()).cloned());
     let button = move |MenuChoice { label, change }| {
         let choose = move |_| {
-            done.update(|n| *n += 1);
+            done.notify();
             player.command_what_if(|what_if, stage| what_if.choose(stage, change.clone()));
         };
         view! { <button type="button" class="btn" on:click=choose>{label}</button> }
@@ -79,7 +79,7 @@ fn Row(row: MenuRow, done: RwSignal<u32>) -> impl IntoView {
             what_if.choose_typed(stage, (kind, &target.id), &text)
         }) {
             Some(Err(why)) => error.set(Some(why)),
-            _ => done.update(|n| *n += 1),
+            _ => done.notify(),
         }
     };
     let field = takes_text.then(|| {

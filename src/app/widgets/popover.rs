@@ -19,9 +19,9 @@ pub(crate) fn Popover(
     /// The name of the button, if it differs from its text.
     #[prop(into, default = Signal::stored(None))]
     name: Signal<Option<String>>,
-    /// A counter; the panel closes when it changes.
-    #[prop(default = RwSignal::new(0))]
-    done: RwSignal<u32>,
+    /// Closes the panel when it is notified.
+    #[prop(default = Trigger::new())]
+    done: Trigger,
     /// Set to true while the panel is open.
     #[prop(default = RwSignal::new(false))]
     open: RwSignal<bool>,

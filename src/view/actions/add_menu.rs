@@ -27,7 +27,7 @@ pub enum Adds {
 
 /// Returns the action of a cluster that has this label.
 pub fn cluster_action(label: &str) -> Option<MenuAction> {
-    ACTIONS.iter().find(|action| action.on == AppliesTo::Place && action.label == label).copied()
+    ACTIONS.iter().find(|action| action.on == AppliesTo::Cluster && action.label == label).copied()
 }
 
 const fn form(
@@ -78,7 +78,7 @@ mod tests {
     #[test]
     fn the_menu_has_every_kind_of_app_and_every_action_of_a_cluster() {
         let listed: Vec<Adds> = ON_SERVERS.iter().chain(APPS).map(|entry| entry.adds).collect();
-        let actions = ACTIONS.iter().filter(|action| action.on == AppliesTo::Place);
+        let actions = ACTIONS.iter().filter(|action| action.on == AppliesTo::Cluster);
         let mut expected: Vec<Adds> = actions.map(|action| Adds::Action(action.label)).collect();
         expected.extend(Behaviour::KINDS.map(Adds::App));
         assert_eq!(listed.len(), expected.len());

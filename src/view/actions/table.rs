@@ -1,7 +1,7 @@
 //! The actions that each kind of thing offers, as lines of the console with holes.
 //!
 //! A value after a question mark is a field of a form; an action without one runs at once. What the holes
-//! mean is in `selected`; the fields' names, helps and checks are those of the console's commands.
+//! mean is in `arguments`; the fields' names, helps and checks are those of the console's commands.
 
 use crate::console::{Form, facts};
 use crate::world::World;
@@ -16,8 +16,8 @@ mod tests;
 /// A kind of thing that offers actions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AppliesTo {
-    /// A place for something new: a cluster.
-    Place,
+    /// A cluster.
+    Cluster,
     /// A server.
     Server,
     /// A plain stream.
@@ -66,29 +66,29 @@ const SOURCE: &str = "stream add ?{copy} --source.stream={stream} --source.domai
 /// All actions, the most usual ones of a kind first.
 pub const ACTIONS: &[MenuAction] = &[
     action(
-        AppliesTo::Place,
+        AppliesTo::Cluster,
         "Create stream",
         "stream add ?{new:EVENTS} --subjects=?{new:events}.> --retention=? --max-msgs=? --max-age=? \
          --storage=? --replicas=?{replicas} --defaults",
     ),
     action(
-        AppliesTo::Place,
+        AppliesTo::Cluster,
         "Create work queue",
         "stream add ?{new:TASKS} --subjects=?{new:tasks}.> --retention=work --storage=? \
          --replicas=?{replicas} --defaults",
     ),
     action(
-        AppliesTo::Place,
+        AppliesTo::Cluster,
         "Create bucket",
         "kv add ?{new:settings} --history=?5 --ttl=? --replicas=?{replicas} --storage=?",
     ),
     action(
-        AppliesTo::Place,
+        AppliesTo::Cluster,
         "Create object store",
         "object add ?{new:files} --ttl=? --max-bucket-size=? --replicas=?{replicas}",
     ),
-    action(AppliesTo::Place, "Publish", PUBLISH),
-    action(AppliesTo::Place, "Start with new clusters", "topology hub ?3,1,1"),
+    action(AppliesTo::Cluster, "Publish", PUBLISH),
+    action(AppliesTo::Cluster, "Start with new clusters", "topology hub ?3,1,1"),
     action(AppliesTo::Server, "Show details", "server info {server}"),
     // The answers come after it, so that a second click does not answer.
     action(AppliesTo::Consumer, "Receive a message", "consumer next {stream} {consumer} --no-ack"),
@@ -231,7 +231,7 @@ pub fn is_query(line: &str) -> bool {
 /// Returns the kinds of a thing. All holes in the lines of a kind have a value.
 fn kinds(world: &World, entity: &Entity) -> &'static [AppliesTo] {
     match entity {
-        Entity::Cluster(_) => &[AppliesTo::Place],
+        Entity::Cluster(_) => &[AppliesTo::Cluster],
         Entity::Server(_) => &[AppliesTo::Server],
         Entity::App(_) => &[AppliesTo::Received, AppliesTo::App],
         Entity::Consumer { cluster, stream, name }

@@ -4,18 +4,15 @@ use std::str::Utf8Error;
 
 use crate::kernel::{LinkSpec, Span, Time};
 
-/// Returns minutes, seconds and milliseconds, and the microseconds apart: `("00:04.312", ".084")`. From an
-/// hour on, hours as well.
-pub fn clock(now: Time) -> (String, String) {
-    let micros = now.0 / 1_000;
-    let (seconds, micros) = (micros / 1_000_000, micros % 1_000_000);
-    let (minutes, seconds) = (seconds / 60, seconds % 60);
-    let tail = format!("{seconds:02}.{:03}", micros / 1_000);
-    let text = match minutes / 60 {
+/// Returns minutes, seconds and milliseconds: `00:04.312`. From an hour on, hours as well.
+pub fn clock(now: Time) -> String {
+    let millis = now.0 / 1_000_000;
+    let (minutes, seconds) = (millis / 60_000, millis / 1_000 % 60);
+    let tail = format!("{seconds:02}.{:03}", millis % 1_000);
+    match minutes / 60 {
         0 => format!("{minutes:02}:{tail}"),
         hours => format!("{hours}:{:02}:{tail}", minutes % 60),
-    };
-    (text, format!(".{:03}", micros % 1_000))
+    }
 }
 
 /// Returns a moment in seconds: `4.312 s`, with microseconds if `fine`.
@@ -253,8 +250,8 @@ mod tests {
 
     #[test]
     fn times_are_written_as_on_the_playback_bar() {
-        assert_eq!(clock(Time(4_312_084_000)), ("00:04.312".into(), ".084".into()));
-        assert_eq!(clock(Time(3_661_000_000_000)).0, "1:01:01.000");
+        assert_eq!(clock(Time(4_312_084_000)), "00:04.312");
+        assert_eq!(clock(Time(3_661_000_000_000)), "1:01:01.000");
         assert_eq!(seconds(Time(4_312_084_000), false), "4.312 s");
         assert_eq!(age(Span::millis(400)), "0.4 s");
         assert_eq!(age(Span::secs(185)), "3 min 5 s");

@@ -12,8 +12,6 @@ pub enum Token {
     Panel2,
     /// Movable things and buttons: servers, apps.
     Raise,
-    /// The dot grid behind the stage.
-    Grid,
     /// Hairlines that carry no meaning.
     Line,
     /// Outlines of panels and buttons.
@@ -66,12 +64,11 @@ pub enum MinContrast {
 
 impl Token {
     /// All tokens.
-    pub const ALL: [Self; 25] = [
+    pub const ALL: [Self; 24] = [
         Self::Bg,
         Self::Panel,
         Self::Panel2,
         Self::Raise,
-        Self::Grid,
         Self::Line,
         Self::Line2,
         Self::Edge,
@@ -101,7 +98,6 @@ impl Token {
             Self::Panel => ("--panel", MinContrast::Surface, 0x11_1930, 0xff_ffff),
             Self::Panel2 => ("--panel2", MinContrast::Surface, 0x0e_1528, 0xfa_fbfe),
             Self::Raise => ("--raise", MinContrast::Surface, 0x18_223d, 0xee_f2fb),
-            Self::Grid => ("--grid", MinContrast::Decoration, 0x13_1c34, 0xe9_eef8),
             Self::Line => ("--line", MinContrast::Decoration, 0x23_3054, 0xdd_e4f2),
             Self::Line2 => ("--line2", MinContrast::Decoration, 0x2f_3f6b, 0xc3_cee5),
             Self::Edge => ("--edge", MinContrast::Mark, 0x68_7bb0, 0x71_81a6),

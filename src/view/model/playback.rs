@@ -17,8 +17,6 @@ pub struct PlaybackView {
     pub busy: Option<Busy>,
     /// The time in minutes, seconds and milliseconds: `00:04.312`.
     pub clock: String,
-    /// The microseconds: `.084`.
-    pub clock_rest: String,
     /// The virtual time.
     pub now: Time,
     /// The current position in the sequence of events.
@@ -53,6 +51,18 @@ pub struct PlaybackView {
     pub outlook: Option<String>,
     /// True if the moment belongs to a command in a talk, whose output the audience should see.
     pub shows_output: bool,
+}
+
+impl PlaybackView {
+    /// Returns whether *Play* has anything to show.
+    pub fn can_play(&self) -> bool {
+        !self.at_rest || !self.events.is_empty() || matches!(self.pace, Pace::Clock { .. })
+    }
+
+    /// Returns whether *Play* shows the last action again, because nothing follows it.
+    pub fn repeats(&self) -> bool {
+        self.at_rest && !self.events.is_empty() && matches!(self.pace, Pace::Highlights { .. })
+    }
 }
 
 /// Work that takes more than one tick.

@@ -44,11 +44,6 @@ pub fn damaged(stream: &Stream) -> u64 {
     stream.store().damaged().iter().len() as u64
 }
 
-/// Returns whether a message has a time to live of its own.
-pub fn has_message_ttl(stream: &Stream) -> bool {
-    stream.store().ttls().next().is_some()
-}
-
 /// Describes a command in a stream's log in a few words.
 pub fn command_text(command: &StreamCommand) -> String {
     match command {

@@ -72,7 +72,7 @@ impl Runs {
         let names = chart.lines.iter().map(|line| line.name.clone());
         let row = |(at, mut cells, faults): (Time, Vec<String>, String)| {
             cells.push(faults);
-            ListingRow { time: clock(at).0, target: Target::Time(at), cells }
+            ListingRow { time: clock(at), target: Target::Time(at), cells }
         };
         let mut rows: Vec<ListingRow> = chart.intervals().map(row).collect();
         rows.dedup_by(|later, earlier| later.cells == earlier.cells);
@@ -88,13 +88,13 @@ impl Runs {
 
 fn outage_row(outage: &Outage) -> ListingRow {
     let what = format!("No answer from {} for {}.", outage.stream, length(outage.length()));
-    let (time, target) = (clock(outage.from.at).0, Target::Position(outage.from.position));
+    let (time, target) = (clock(outage.from.at), Target::Position(outage.from.position));
     ListingRow { time, target, cells: vec![outage.client.to_string(), what] }
 }
 
 fn message_row(Entry { moment, message }: &Entry<'_>) -> ListingRow {
     let name = format!("{} {}", message.subject, escaped(&message.excerpt, PAYLOAD));
-    let (time, target) = (clock(moment.at).0, Target::Position(moment.position));
+    let (time, target) = (clock(moment.at), Target::Position(moment.position));
     ListingRow { time, target, cells: vec![name, story(message)] }
 }
 

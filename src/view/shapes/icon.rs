@@ -25,8 +25,8 @@ pub enum Icon {
     Restart,
     /// Cut.
     Scissors,
-    /// Heal.
-    Heal,
+    /// A plus: add, or heal.
+    Plus,
     /// A bolt that strikes.
     Bolt,
     /// Publish.
@@ -88,7 +88,7 @@ impl Icon {
             Self::Forward => "M5.5 3l5 5-5 5",
             Self::Restart => "M13 8a5 5 0 1 1-1.5-3.5M13 2v3h-3",
             Self::Scissors => CUT.icon,
-            Self::Heal => "M8 3v10M3 8h10",
+            Self::Plus => "M8 3v10M3 8h10",
             Self::Bolt => POWER_CUT.icon,
             Self::Send => "M2 8l12-5-4 11-3-4z",
             Self::Cart => "M1 2h2l2 8h8l2-6H4M6 14h.01M12 14h.01",
@@ -140,7 +140,7 @@ impl Icon {
             ActionKind::Fault(kind) => Self::Fault(kind),
             ActionKind::Restart => Self::Restart,
             ActionKind::Resume | ActionKind::On => Self::Play,
-            ActionKind::Heal => Self::Heal,
+            ActionKind::Heal => Self::Plus,
             ActionKind::Publish => Self::Send,
             ActionKind::Off => Self::Fault(&STOP),
             ActionKind::Remove => Self::Close,
@@ -151,7 +151,7 @@ impl Icon {
     pub fn of_offer(line: &str) -> Self {
         let verb = line.split(' ').find(|word| !GROUPS.contains(word)).unwrap_or_default();
         match verb {
-            "add" | "put" | "link" | "hub" => Self::Heal,
+            "add" | "put" | "link" | "hub" => Self::Plus,
             "pub" | "request" => Self::Send,
             "rm" | "del" | "purge" | "term" => Self::Close,
             "edit" | "update" | "meta" | "rename" => Self::Sliders,

@@ -71,7 +71,7 @@ pub(super) fn Text(
                     waiting.then(|| view! { <p class="quiet" role="status">"Loading the lesson…"</p> })
                 }}
                 <h2>{move || heading.get().map(|(_, _, title)| title)}</h2>
-                <p class="unseen" role="status" aria-live="polite" data-testid="beat-live">
+                <p class="unseen" role="status" aria-live="polite">
                     {move || heading.get().map(|(n, of, title)| format!("Step {} of {of}: {title}", n + 1))}
                 </p>
                 // Keyed, so that a new part does not replace the others and take the focus with them.

@@ -35,7 +35,6 @@ impl Playback {
     pub(crate) fn view(&self, events: Arc<Vec<TimelineEvent>>, still: Standstill) -> PlaybackView {
         let (timeline, history) = (&self.timeline, self.timeline.history());
         let world = timeline.world();
-        let (clock, clock_rest) = clock(world.now());
         let shown = self.shown.as_ref().filter(|_| self.shows_highlights());
         PlaybackView {
             playing: self.is_playing(),
@@ -46,8 +45,7 @@ impl Playback {
             } else {
                 self.jump_progress()
             },
-            clock,
-            clock_rest,
+            clock: clock(world.now()),
             now: world.now(),
             position: world.position(),
             start: history.start_position(),
