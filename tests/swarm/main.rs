@@ -90,7 +90,14 @@ fn every_world_of_the_swarm_survives_its_faults() {
     let (sums, recounts): (Vec<_>, Vec<_>) = sums.into_iter().unzip();
     recount::assert_occurred(
         recounts.iter(),
-        &[Count::Rejected, Count::StoredAnyway, Count::StoredTwice],
+        &[
+            Count::Rejected,
+            Count::StoredAnyway,
+            Count::StoredTwice,
+            Count::DeliveredAgain,
+            Count::ProcessedTwice,
+            Count::LongestOutage,
+        ],
     );
     let count = seeds.len();
     let acknowledged: usize = sums.iter().map(|((acknowledged, _), _)| acknowledged).sum();

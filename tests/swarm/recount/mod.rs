@@ -1,6 +1,9 @@
 //! Counts the messages of a storm again, without `world::results`: from the outcomes that the clients report
 //! for their calls, and from the contents of the streams. Every message of a storm has a payload of its own.
 
+mod outages;
+mod work;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel::client::kv::KvResult;
@@ -12,8 +15,17 @@ use windtunnel::server::{self, Frame};
 use windtunnel::world::results::{Count, Results};
 use windtunnel::world::{EventKind, Note, World};
 
-/// For each count, the payloads of its messages, and those of which it is known whether they are among them.
-pub(crate) struct Recount(BTreeMap<Count, (BTreeSet<String>, BTreeSet<String>)>);
+use outages::{Outage, outages};
+use work::Work;
+
+/// The counts of a world.
+pub(crate) struct Recount {
+    /// For each count, the payloads of its messages, and those of which it is known whether they count.
+    messages: BTreeMap<Count, (BTreeSet<String>, BTreeSet<String>)>,
+    /// The streams that were there all the time, and their outages.
+    streams: BTreeSet<String>,
+    outages: Vec<Outage>,
+}
 
 /// What the clients did and were told.
 #[derive(Default)]
@@ -120,7 +132,23 @@ impl Recount {
         let at_first = World::new(world.topology().clone()).unwrap();
         let views = at_first.streams();
         let configs: Vec<_> = views.iter().filter_map(|view| view.config()).collect();
-        let mut recount = Self(BTreeMap::new());
+        let lasting =
+            || configs.iter().filter(|config| !told.deleted_streams.contains(&config.name));
+        // Several clusters can have a stream for a subject; a client publishes to that of its own.
+        let stream_of = |client, subject: &str| {
+            let all = views.iter().filter_map(|view| Some((view.cluster, view.config()?)));
+            let own =
+                all.filter(|(_, config)| config.subjects.iter().any(|own| matches(own, subject)));
+            let (_, config) =
+                own.min_by_key(|(cluster, _)| Some(*cluster) != world.cluster_of(client))?;
+            Some(config.name.clone()).filter(|name| !told.deleted_streams.contains(name))
+        };
+        let mut recount = Self {
+            messages: BTreeMap::new(),
+            streams: lasting().map(|config| config.name.clone()).collect(),
+            outages: outages(world, stream_of),
+        };
+        let work = Work::of(world);
         for (payload, subject) in &told.sent {
             let own = || {
                 configs
@@ -131,12 +159,18 @@ impl Recount {
                 continue;
             }
             let mut know = |count, is_counted: bool| {
-                let (counted, known) = recount.0.entry(count).or_default();
+                let (counted, known) = recount.messages.entry(count).or_default();
                 counted.extend(is_counted.then(|| payload.clone()));
                 known.insert(payload.clone());
             };
             know(Count::Published, true);
             know(Count::Unreachable, false);
+            if let Some(is_again) = work.is_delivered_again(payload) {
+                know(Count::DeliveredAgain, is_again);
+            }
+            if let Some(is_twice) = work.is_processed_twice(payload) {
+                know(Count::ProcessedTwice, is_twice);
+            }
             let Some(&answer) = told.answers.get(payload) else { continue };
             for count in [Count::Acknowledged, Count::Rejected, Count::Unanswered] {
                 know(count, count == answer);
@@ -163,8 +197,8 @@ impl Recount {
 
     /// Returns the differences from the results, in words.
     pub(crate) fn differences(&self, results: &Results) -> Vec<String> {
-        let mut differences = Vec::new();
-        for (count, (counted, known)) in &self.0 {
+        let mut differences = self.outage_differences(results);
+        for (count, (counted, known)) in &self.messages {
             let listed: Vec<String> =
                 results.entries(*count).map(|entry| text(&entry.message.excerpt)).collect();
             let distinct: BTreeSet<String> = listed.iter().cloned().collect();
@@ -181,9 +215,33 @@ impl Recount {
         differences
     }
 
-    /// Returns the number of messages of a count.
+    /// Compares the outages. The results list only the longest ones.
+    fn outage_differences(&self, results: &Results) -> Vec<String> {
+        let listed = results.outages.iter().filter(|one| self.streams.contains(&*one.stream));
+        let listed: Vec<Outage> = listed
+            .map(|one| (one.client.to_string(), one.stream.to_string(), one.from.at, one.to))
+            .collect();
+        let shortest = results.outages.last().map_or(0, |one| one.length().as_nanos());
+        let long =
+            self.outages.iter().filter(|(.., from, to)| to.since(*from).as_nanos() > shortest);
+        let missed = long.filter(|one| !listed.contains(one)).map(|one| (one, "the recount"));
+        let extra = listed.iter().filter(|one| !self.outages.contains(one));
+        let all = missed.chain(extra.map(|one| (one, "the results")));
+        let mut differences: Vec<String> =
+            all.map(|(one, only)| format!("{one:?} is an outage only in {only}")).collect();
+        let longest = results.outages.iter().map(|one| one.length().as_nanos()).max();
+        if results.count(Count::LongestOutage) != longest.unwrap_or(0) {
+            differences.push(format!("the longest outage is not that of {listed:?}"));
+        }
+        differences
+    }
+
+    /// Returns the number of messages of a count, or of outages.
     pub(crate) fn count(&self, count: Count) -> usize {
-        self.0.get(&count).map_or(0, |(counted, _)| counted.len())
+        match count {
+            Count::LongestOutage => self.outages.len(),
+            _ => self.messages.get(&count).map_or(0, |(counted, _)| counted.len()),
+        }
     }
 }
 

@@ -1,0 +1,103 @@
+//! Finds the outages again, afterwards, from the list of each client's publishes and what came of them.
+
+use std::collections::BTreeMap;
+
+use windtunnel::kernel::{EventId, ProcId, Span, Time};
+use windtunnel::nats::protocol::{ClientOp, ServerOp};
+use windtunnel::server::Frame;
+use windtunnel::world::{EventKind, World};
+
+/// The time after which a client gives up a publish.
+const TIMEOUT: Span = Span::secs(5);
+/// A client that does not publish for longer than this has stopped trying.
+const PAUSE: Span = Span::secs(10);
+
+/// A client, a stream, and the beginning and the end of an outage.
+pub(super) type Outage = (String, String, Time, Time);
+
+/// A publish, until its client stopped waiting.
+struct Try {
+    stream: String,
+    sent: Time,
+    ended: Time,
+    /// The event that ended it, which orders those of one instant; none if it timed out.
+    end: Option<EventId>,
+    /// True if the stream answered, with an ack or an error.
+    is_answered: bool,
+}
+
+/// Returns the outages of a world, for the subjects of which `stream_of` knows the stream.
+pub(super) fn outages(
+    world: &World,
+    stream_of: impl Fn(ProcId, &str) -> Option<String>,
+) -> Vec<Outage> {
+    let (mut tries, mut under_way) = (BTreeMap::new(), BTreeMap::new());
+    for event in world.sim().trace().iter() {
+        match &event.kind {
+            EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
+                if let Some((reply, stream)) =
+                    message.reply.clone().zip(stream_of(event.place, &message.subject))
+                {
+                    let (sent, ended) = (event.at, event.at + TIMEOUT);
+                    tries.insert(
+                        (event.place, reply),
+                        Try { stream, sent, ended, end: None, is_answered: false },
+                    );
+                }
+            }
+            EventKind::Sent { frame: Frame::Server(ServerOp::Msg { message, .. }), .. } => {
+                under_way.insert(event.id, message);
+            }
+            EventKind::Arrived { sent, .. } => {
+                let Some(answer) = under_way.remove(sent) else { continue };
+                let waiting = tries.get_mut(&(event.place, answer.subject.clone()));
+                if let Some(one) = waiting.filter(|one| event.at < one.ended) {
+                    (one.ended, one.end) = (event.at, Some(event.id));
+                    one.is_answered = answer.status().is_none();
+                }
+            }
+            EventKind::Crashed { .. } => {
+                for (_, one) in tries.iter_mut().filter(|((client, _), _)| *client == event.place) {
+                    if event.at < one.ended {
+                        (one.ended, one.end) = (event.at, Some(event.id));
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    let mut publishers: BTreeMap<(&str, &str), Vec<&Try>> = BTreeMap::new();
+    for ((client, _), one) in tries.iter().filter(|(_, one)| one.ended <= world.now()) {
+        publishers.entry((world.name(*client), &one.stream)).or_default().push(one);
+    }
+    let mut all = Vec::new();
+    for ((client, stream), mut tries) in publishers {
+        tries.sort_by_key(|one| (one.ended, one.end));
+        let times = of_publisher(&tries).into_iter();
+        all.extend(times.map(|(from, to)| (client.to_owned(), stream.to_owned(), from, to)));
+    }
+    all
+}
+
+/// Returns the times in which the tries of one client, in the order of their ends, were in vain.
+fn of_publisher(tries: &[&Try]) -> Vec<(Time, Time)> {
+    // The stream was there if it answered another publish meanwhile.
+    let is_in_vain = |one: &Try| {
+        let meanwhile = |other: &&Try| {
+            one.sent < other.ended && (other.ended, other.end) < (one.ended, one.end)
+        };
+        !tries.iter().any(|other| other.is_answered && meanwhile(other))
+    };
+    let telling: Vec<&Try> =
+        tries.iter().copied().filter(|one| one.is_answered || is_in_vain(one)).collect();
+    telling
+        .chunk_by(|one, next| !one.is_answered && next.sent <= one.ended + PAUSE)
+        .filter(|row| !row[0].is_answered)
+        .map(|row| {
+            (
+                row.iter().filter(|one| !one.is_answered).map(|one| one.sent).min().unwrap(),
+                row[row.len() - 1].ended,
+            )
+        })
+        .collect()
+}
