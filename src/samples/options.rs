@@ -1,7 +1,7 @@
 //! The options of streams, consumers, buckets and stores by language.
 
 use super::calls::Cells;
-use super::value::{ConfigOption, TEXTS, option};
+use super::value::{ConfigOption, TEXTS, option, plain};
 
 /// The options of one kind of thing.
 pub(super) struct Table {
@@ -11,95 +11,50 @@ pub(super) struct Table {
 }
 
 const DESCRIPTION: ConfigOption =
-    option(["description", "Description", "description", "?description", "description"]);
-const MAX_BYTES: ConfigOption =
-    option(["max_bytes", "MaxBytes", "max_bytes", "max_bytes", "max-bucket-size"]);
-const STORAGE: ConfigOption =
-    option(["storage", "Storage", "storage", "storage", "storage"]).default("file");
-const REPLICAS: ConfigOption =
-    option(["replicas", "Replicas", "replicas", "num_replicas", "replicas"])
-        .json("num_replicas")
-        .default("1");
+    plain("description", "Description", "description").rust("?description");
+const MAX_BYTES: ConfigOption = plain("max_bytes", "MaxBytes", "max-bucket-size");
+const STORAGE: ConfigOption = plain("storage", "Storage", "storage").default("file");
+const REPLICAS: ConfigOption = plain("replicas", "Replicas", "replicas")
+    .rust("num_replicas")
+    .json("num_replicas")
+    .default("1");
 /// A text only in these languages.
-const START_TIME: ConfigOption = option(["opt_start_time", "!", "opt_start_time", "!", "!"]);
+const START_TIME: ConfigOption = plain("opt_start_time", "!", "!").rust("!");
 
 /// The options of a stream.
 pub(super) static STREAM: Table = Table {
     rows: &[
         DESCRIPTION,
-        option(["subjects", "Subjects", "subjects", "subjects", "subjects"]),
-        option(["mirror", "Mirror", "mirror", "?mirror", "mirror"]),
-        option(["sources", "Sources", "sources", "?sources", "source"]),
-        option(["retention", "Retention", "retention", "retention", "retention"]).default("limits"),
-        option(["max_msgs", "MaxMsgs", "max_msgs", "max_messages", "max-msgs"]),
-        option(["max_bytes", "MaxBytes", "max_bytes", "max_bytes", "max-bytes"]),
-        option([
-            "max_msgs_per_subject",
-            "MaxMsgsPerSubject",
-            "max_msgs_per_subject",
-            "max_messages_per_subject",
-            "max-msgs-per-subject",
-        ]),
-        option(["max_msg_size", "MaxMsgSize", "max_msg_size", "max_message_size", "max-msg-size"]),
-        option(["max_age", "MaxAge", "max_age", "max_age", "~max-age"]),
-        option([
-            "duplicate_window",
-            "Duplicates",
-            "duplicate_window",
-            "duplicate_window",
-            "~dupe-window",
-        ]),
-        option(["discard", "Discard", "discard", "discard", "discard"]).default("old"),
-        option([
-            "discard_new_per_subject",
-            "DiscardNewPerSubject",
-            "discard_new_per_subject",
-            "discard_new_per_subject",
-            "discard-per-subject",
-        ]),
+        plain("subjects", "Subjects", "subjects"),
+        plain("mirror", "Mirror", "mirror").rust("?mirror"),
+        plain("sources", "Sources", "source").rust("?sources"),
+        plain("retention", "Retention", "retention").default("limits"),
+        plain("max_msgs", "MaxMsgs", "max-msgs").rust("max_messages"),
+        plain("max_bytes", "MaxBytes", "max-bytes"),
+        plain("max_msgs_per_subject", "MaxMsgsPerSubject", "max-msgs-per-subject")
+            .rust("max_messages_per_subject"),
+        plain("max_msg_size", "MaxMsgSize", "max-msg-size").rust("max_message_size"),
+        plain("max_age", "MaxAge", "~max-age"),
+        plain("duplicate_window", "Duplicates", "~dupe-window"),
+        plain("discard", "Discard", "discard").default("old"),
+        plain("discard_new_per_subject", "DiscardNewPerSubject", "discard-per-subject"),
         STORAGE,
-        option(["num_replicas", "Replicas", "num_replicas", "num_replicas", "replicas"])
-            .default("1"),
-        option(["compression", "Compression", "compression", "?compression", "compression"])
-            .default("none"),
-        option([
-            "allow_msg_ttl",
-            "AllowMsgTTL",
-            "allow_msg_ttl",
-            "allow_message_ttl",
-            "allow-msg-ttl",
-        ]),
-        option([
-            "subject_delete_marker_ttl",
-            "SubjectDeleteMarkerTTL",
-            "subject_delete_marker_ttl",
-            "?subject_delete_marker_ttl",
-            "~subject-del-markers-ttl",
-        ]),
-        option([
-            "subject_transform",
-            "SubjectTransform",
-            "subject_transform",
-            "?subject_transform",
-            "transform-",
-        ]),
-        option([
-            "max_consumers",
-            "MaxConsumers",
-            "max_consumers",
-            "max_consumers",
-            "max-consumers",
-        ]),
-        option(["first_seq", "FirstSeq", "first_seq", "?first_sequence", "first-sequence"]),
-        option(["deny_delete", "DenyDelete", "deny_delete", "deny_delete", "deny-delete"]),
-        option(["deny_purge", "DenyPurge", "deny_purge", "deny_purge", "deny-purge"]),
-        option([
-            "allow_rollup_hdrs",
-            "AllowRollup",
-            "allow_rollup_hdrs",
-            "allow_rollup",
-            "allow-rollup",
-        ]),
+        plain("num_replicas", "Replicas", "replicas").default("1"),
+        plain("compression", "Compression", "compression").rust("?compression").default("none"),
+        plain("allow_msg_ttl", "AllowMsgTTL", "allow-msg-ttl").rust("allow_message_ttl"),
+        plain("subject_delete_marker_ttl", "SubjectDeleteMarkerTTL", "~subject-del-markers-ttl")
+            .rust("?subject_delete_marker_ttl"),
+        plain("subject_transform", "SubjectTransform", "transform-").rust("?subject_transform"),
+        plain("max_consumers", "MaxConsumers", "max-consumers"),
+        plain("first_seq", "FirstSeq", "first-sequence").rust("?first_sequence"),
+        plain("deny_delete", "DenyDelete", "deny-delete"),
+        plain("deny_purge", "DenyPurge", "deny-purge"),
+        plain("allow_rollup_hdrs", "AllowRollup", "allow-rollup").rust("allow_rollup"),
+        plain("allow_atomic", "AllowAtomicPublish", "allow-batch").rust("allow_atomic_publish"),
+        plain("allow_msg_counter", "AllowMsgCounter", "allow-counter")
+            .rust("allow_message_counter"),
+        plain("allow_msg_schedules", "AllowMsgSchedules", "allow-schedules")
+            .rust("allow_message_schedules"),
     ],
     silent: "name metadata allow_direct mirror_direct",
 };
@@ -108,43 +63,22 @@ pub(super) static STREAM: Table = Table {
 pub(super) static CONSUMER: Table = Table {
     rows: &[
         DESCRIPTION,
-        option(["deliver_policy", "DeliverPolicy", "deliver_policy", "deliver_policy", "deliver"])
-            .default("all"),
-        option(["opt_start_seq", "OptStartSeq", "opt_start_seq", "#deliver_policy", "deliver"]),
+        plain("deliver_policy", "DeliverPolicy", "deliver").default("all"),
+        plain("opt_start_seq", "OptStartSeq", "deliver").rust("#deliver_policy"),
         START_TIME,
         // The clients have different defaults.
-        option(["ack_policy", "AckPolicy", "ack_policy", "ack_policy", "ack"]).always_shown(),
-        option(["ack_wait", "AckWait", "ack_wait", "ack_wait", "~wait"]),
-        option(["max_deliver", "MaxDeliver", "max_deliver", "max_deliver", "max-deliver"]),
-        option(["backoff", "BackOff", "backoff", "backoff", "~backoff"]),
-        option(["filter_subject", "FilterSubject", "filter_subject", "filter_subject", "filter"]),
-        option([
-            "filter_subjects",
-            "FilterSubjects",
-            "filter_subjects",
-            "filter_subjects",
-            "filter",
-        ]),
-        option([
-            "max_ack_pending",
-            "MaxAckPending",
-            "max_ack_pending",
-            "max_ack_pending",
-            "max-pending",
-        ])
-        .default("1000"),
-        option(["max_waiting", "MaxWaiting", "max_waiting", "max_waiting", "max-waiting"])
-            .default("512"),
-        option(["headers_only", "HeadersOnly", "headers_only", "headers_only", "headers-only"]),
-        option([
-            "inactive_threshold",
-            "InactiveThreshold",
-            "inactive_threshold",
-            "inactive_threshold",
-            "~inactive-threshold",
-        ]),
-        option(["num_replicas", "Replicas", "num_replicas", "num_replicas", "replicas"]),
-        option(["mem_storage", "MemoryStorage", "mem_storage", "memory_storage", "memory"]),
+        plain("ack_policy", "AckPolicy", "ack").always_shown(),
+        plain("ack_wait", "AckWait", "~wait"),
+        plain("max_deliver", "MaxDeliver", "max-deliver"),
+        plain("backoff", "BackOff", "~backoff"),
+        plain("filter_subject", "FilterSubject", "filter"),
+        plain("filter_subjects", "FilterSubjects", "filter"),
+        plain("max_ack_pending", "MaxAckPending", "max-pending").default("1000"),
+        plain("max_waiting", "MaxWaiting", "max-waiting").default("512"),
+        plain("headers_only", "HeadersOnly", "headers-only"),
+        plain("inactive_threshold", "InactiveThreshold", "~inactive-threshold"),
+        plain("num_replicas", "Replicas", "replicas"),
+        plain("mem_storage", "MemoryStorage", "memory").rust("memory_storage"),
         option(["!", "MaxRequestBatch", "max_batch", "max_batch", "max-pull-batch"])
             .json("max_batch"),
         option(["!", "MaxRequestExpires", "max_expires", "max_expires", "~max-pull-expire"])
@@ -156,10 +90,8 @@ pub(super) static CONSUMER: Table = Table {
 /// The options of a bucket, from the configuration of its stream.
 pub(super) static BUCKET: Table = Table {
     rows: &[
-        option(["description", "Description", "description", "description", "description"]),
-        option(["history", "History", "history", "history", "history"])
-            .json("max_msgs_per_subject")
-            .default("1"),
+        plain("description", "Description", "description"),
+        plain("history", "History", "history").json("max_msgs_per_subject").default("1"),
         option(["ttl", "TTL", "@ttl", "max_age", "~ttl"]).json("max_age"),
         option([
             "limit_marker_ttl",
@@ -192,7 +124,7 @@ pub(super) static BUCKET: Table = Table {
 pub(super) static STORE: Table = Table {
     rows: &[
         DESCRIPTION,
-        option(["ttl", "TTL", "ttl", "max_age", "~ttl"]).json("max_age"),
+        plain("ttl", "TTL", "~ttl").rust("max_age").json("max_age"),
         MAX_BYTES,
         STORAGE,
         REPLICAS,
@@ -212,18 +144,12 @@ pub(super) static SOURCE: Part = Part(
     &Cells::new(["StreamSource(", "&jetstream.StreamSource{", "{", "stream::Source {..", ""]),
     Table {
         rows: &[
-            option(["name", "Name", "name", "name", ""]).always_shown(),
-            option(["opt_start_seq", "OptStartSeq", "opt_start_seq", "?start_sequence", ""]),
+            plain("name", "Name", "").always_shown(),
+            plain("opt_start_seq", "OptStartSeq", "").rust("?start_sequence"),
             START_TIME,
-            option(["filter_subject", "FilterSubject", "filter_subject", "?filter_subject", ""]),
-            option(["external", "External", "external", "?external", ""]),
-            option([
-                "subject_transforms",
-                "SubjectTransforms",
-                "subject_transforms",
-                "subject_transforms",
-                "",
-            ]),
+            plain("filter_subject", "FilterSubject", "").rust("?filter_subject"),
+            plain("external", "External", "").rust("?external"),
+            plain("subject_transforms", "SubjectTransforms", ""),
         ],
         silent: "",
     },
@@ -231,7 +157,7 @@ pub(super) static SOURCE: Part = Part(
 pub(super) static EXTERNAL: Part = Part(
     &TEXTS,
     &Cells::new(["ExternalStream(", "&jetstream.ExternalStream{", "{", "stream::External {..", ""]),
-    Table { rows: &[option(["api", "APIPrefix", "api", "api_prefix", ""])], silent: "" },
+    Table { rows: &[plain("api", "APIPrefix", "").rust("api_prefix")], silent: "" },
 );
 pub(super) static TRANSFORM: Part = Part(
     &Cells::new(["[", "[]jetstream.SubjectTransformConfig{", "[", "vec![", ""]),
@@ -244,8 +170,8 @@ pub(super) static TRANSFORM: Part = Part(
     ]),
     Table {
         rows: &[
-            option(["src", "Source", "src", "source", "source"]).always_shown(),
-            option(["dest", "Destination", "dest", "destination", "destination"]).always_shown(),
+            plain("src", "Source", "source").rust("source").always_shown(),
+            plain("dest", "Destination", "destination").rust("destination").always_shown(),
         ],
         silent: "",
     },

@@ -191,6 +191,20 @@ fn a_rejected_task_may_wait() {
 }
 
 #[test]
+fn batches_counters_and_schedules_are_in_the_code_of_every_language() {
+    let config = StreamConfig {
+        allow_atomic: true,
+        allow_msg_counter: true,
+        allow_msg_schedules: true,
+        ..tasks()
+    };
+    for language in Language::ALL {
+        let text = stream(&config, None).text(language).to_lowercase();
+        assert!(text.contains("schedules") && !text.contains("not included"), "{text}");
+    }
+}
+
+#[test]
 fn an_option_that_code_cannot_have_is_named() {
     let placement = Some(Placement { cluster: "us-east".to_owned(), ..Placement::default() });
     let code = stream(&StreamConfig { placement, ..tasks() }, None);

@@ -61,7 +61,16 @@ pub(super) const fn option(names: [&'static str; 5]) -> ConfigOption {
     ConfigOption { names: Cells::new(names), key: names[0], default: "", is_always_shown: false }
 }
 
+/// Creates an option that Python, JavaScript and Rust name as JSON does.
+pub(super) const fn plain(json: &'static str, go: &'static str, cli: &'static str) -> ConfigOption {
+    option([json, go, json, json, cli])
+}
+
 impl ConfigOption {
+    pub(super) const fn rust(self, rust: &'static str) -> Self {
+        Self { names: Cells { rust, ..self.names }, ..self }
+    }
+
     pub(super) const fn json(self, key: &'static str) -> Self {
         Self { key, ..self }
     }
