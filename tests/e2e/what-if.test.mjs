@@ -37,6 +37,8 @@ test("two clicks compare a demonstration with R1; a key switches, and a reload k
   await button(page, "R1").click();
   await shown(page, "with R1");
   assert.match(await page.getByTestId("difference").innerText(), /only on unreachable servers/);
+  await page.getByTestId("caption").getByText("only on unreachable servers").waitFor();
+  await button(page, "Longest outage, with R1: still down").waitFor();
   assert.deepEqual(await accessibilityFindings(page), [], "the pair");
   await page.keyboard.press("w");
   await shown(page, "original");
@@ -57,7 +59,7 @@ test("a wrong value says what would be right, and seeds can be stopped and opene
   await button(page, "Try 100 seeds").click();
   await page.getByText(/An acknowledged message was lost in \d+ of \d+ runs/).waitFor();
   await button(page, "Stop").click();
-  await button(page, "Show seed 43").first().click();
+  await button(page, "Show one").first().click();
   await shown(page, "with seed 43");
   assertClean(problems);
   await close();

@@ -113,6 +113,13 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             return;
         }
         match action {
+            // A remote control has no other way out of a comparison.
+            KeyAction::Command(PlayerCommand::NextPart)
+                if player.presenting.get_untracked()
+                    && untrack(|| player.what_if_answer()).is_some() =>
+            {
+                player.command_what_if(WhatIf::end);
+            }
             // At the end of a demonstration, a remote control leads to the next one.
             KeyAction::Command(PlayerCommand::NextPart)
                 if player.presenting.get_untracked() && go_to_next_lesson(player) => {}

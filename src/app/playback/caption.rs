@@ -25,6 +25,8 @@ pub(crate) fn Caption() -> impl IntoView {
         let model = player.model.read();
         model.lesson.as_deref().filter(|_| model.caption.spans.is_empty()).map(opening)
     });
+    // At the end of a run that is compared, the answer to the what-if matters more than the last event.
+    let answer = Memo::new(move |_| player.what_if_answer());
     // The audience of a talk sees the output of the speaker's commands.
     let panels = use_context::<Panels>();
     let shows_output = Memo::new(move |_| player.model.read().playback.shows_output);
@@ -35,7 +37,8 @@ pub(crate) fn Caption() -> impl IntoView {
     });
     view! {
         <div class="caption" data-testid="caption">
-            <div class="caption__lines">
+            {move || answer.get().map(|text| view! { <p class="caption__lines">{text}</p> })}
+            <div class="caption__lines" hidden=move || answer.read().is_some()>
                 {move || opening.get().map(|text| view! { <p class="quiet">{text}</p> })}
                 <p class="caption__text">{sentence(player, story)}</p>
                 <Show when=move || has_details.get()>

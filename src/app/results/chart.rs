@@ -14,15 +14,18 @@ use crate::app::widgets::svg::Drawing;
 #[component]
 pub(super) fn Charts(tab: Tab) -> impl IntoView {
     let charts = Memo::new(move |_| tab.runs.read().charts());
-    let slot = move |(number, kind): (usize, ChartKind)| {
+    let headline = Memo::new(move |_| tab.runs.read().headline());
+    let kinds = move || charts.read().iter().map(|chart| chart.kind).collect::<Vec<_>>();
+    let slot = move |kind: ChartKind| {
+        let number = ChartKind::ALL.iter().position(|one| *one == kind).unwrap_or(0);
         let chart =
             Memo::new(move |_| charts.read().iter().find(|chart| chart.kind == kind).cloned());
-        let is_shown = Memo::new(move |_| chart.read().is_some());
-        move || is_shown.get().then(|| figure(tab, (number, kind), chart))
+        figure(tab, (number, kind), chart)
     };
     view! {
         <div class="results__charts">
-            {ChartKind::ALL.into_iter().enumerate().map(slot).collect_view()}
+            {move || headline.get().map(|text| view! { <p class="results__headline">{text}</p> })}
+            <For each=kinds key=|kind| kind.title children=slot/>
             <p class="results__empty" hidden=move || !charts.read().is_empty()>
                 "Charts appear here when a stream acknowledges a message."
             </p>

@@ -10,7 +10,7 @@ use leptos::prelude::*;
 
 use crate::view::PlayerCommand;
 use crate::view::base::format::clock;
-use crate::view::results::{Listing, Runs, SAME_MESSAGE, Target};
+use crate::view::results::{Listing, Runs, SAME_MESSAGE, Target, column_head};
 use crate::world::results::{Count, Moment};
 
 use crate::app::browser::dom::query;
@@ -103,8 +103,8 @@ pub(crate) fn ResultsTab() -> impl IntoView {
         (names.get(), lesson, model.playback.start, model.playback.branches.len())
     });
     Effect::watch(
-        move || course.track(),
-        move |(), _, _| {
+        move || course.get(),
+        move |_, _, _| {
             tab.listing.set(None);
             tab.origin.set(None);
         },
@@ -144,7 +144,10 @@ pub(crate) fn ResultsTab() -> impl IntoView {
 fn table(tab: Tab, title: &'static str, counts: &[Count], names: &[String]) -> AnyView {
     let is_pair = names.len() > 1;
     let head = |(run, name): (usize, &String)| match is_pair {
-        true => view! { <th scope="col">{name.clone()}{sample(run, 0)}</th> }.into_any(),
+        true => {
+            let head = column_head(run, name).to_owned();
+            view! { <th scope="col" title=name.clone()>{head}{sample(run, 0)}</th> }.into_any()
+        }
         false => view! { <td></td> }.into_any(),
     };
     let row = |&count: &Count| {

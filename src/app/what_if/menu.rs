@@ -25,17 +25,14 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
         }
         let rows = rows.into_iter().map(|row| view! { <Row row done/> }).collect_view();
         let all = view! {
-            <p class="quiet">"Repeat the same actions with one thing changed."</p>
-            {rows}
-            <div class="what-if__row">
-                <b>"Luck"</b>
-                <span class="quiet">"other leaders, other timing"</span>
-                <div class="what-if__values">
-                    <button type="button" class="btn" on:click=try_seeds>
-                        {format!("Try {SEEDS} seeds")}
-                    </button>
-                </div>
+            <div class="what-if__head">
+                <p class="quiet">"Repeat the original run with one thing changed."</p>
+                <b>"Was it luck?"</b>
+                <button type="button" class="btn" title="Other leaders, other timing" on:click=try_seeds>
+                    {format!("Try {SEEDS} seeds")}
+                </button>
             </div>
+            {rows}
         };
         Some(all.into_any())
     };

@@ -73,11 +73,12 @@ fn Seeds() -> impl IntoView {
     let item = move |SeedOutcome { sentence, seed }| {
         let show =
             move |_| _ = player.command_what_if(|what_if, stage| what_if.open_seed(stage, seed));
+        let title = format!("Seed {seed}");
         view! {
             <li>
                 {sentence}" "
-                <button type="button" class="entity" hidden=is_working on:click=show>
-                    {format!("Show seed {seed}")}
+                <button type="button" class="entity" title=title hidden=is_working on:click=show>
+                    "Show one"
                 </button>
             </li>
         }
@@ -86,7 +87,7 @@ fn Seeds() -> impl IntoView {
         seeds.get().map(|seeds| {
             view! {
                 <div class="what-if-summary__seeds" data-testid="seeds">
-                    <strong>{seeds.title}":"</strong>
+                    <strong>{seeds.title}</strong>
                     <ul>{seeds.outcomes.into_iter().map(item).collect_view()}</ul>
                 </div>
             }

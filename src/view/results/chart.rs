@@ -124,11 +124,25 @@ impl Chart {
         }
         let peak =
             lines.iter().flat_map(|line| &line.values).flatten().copied().fold(0.0, f64::max);
-        let faults = shown.faults.iter();
+        // A what-if changes its links as the run begins. That is the change, and no fault.
+        let (_, original) = runs.all.first()?;
+        let faults = shown.faults.iter().filter(|fault| {
+            fault.to != Some(start) || original.faults.iter().any(|one| one.text == fault.text)
+        });
         let faults = faults
             .map(|fault| (fault.from, fault.to.unwrap_or(shown.end.at), Arc::clone(&fault.text)));
         let (faults, cursor) = (faults.collect(), runs.cursor);
         (peak > 0.0).then_some(Self { kind, axis, lines, start, interval, peak, faults, cursor })
+    }
+
+    /// Returns the part of the area under its lines that two runs do not share, from 0 to 1.
+    pub(super) fn difference(&self) -> f64 {
+        let of_run = |run| self.lines.iter().filter(move |line| line.run == run);
+        let pairs = of_run(0).zip(of_run(1)).flat_map(|(a, b)| a.values.iter().zip(&b.values));
+        let (apart, all) = pairs
+            .filter_map(|(a, b)| a.zip(*b))
+            .fold((0.0, 0.0), |(apart, all), (a, b)| (apart + (a - b).abs(), all + a.max(b)));
+        if all > 0.0 { apart / all } else { 0.0 }
     }
 
     /// Returns what a screen reader says instead of the picture.

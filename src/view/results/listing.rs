@@ -52,6 +52,11 @@ impl Runs {
         let (name, results) = self.all.get(run)?;
         let (label, mut note) = (counted.label(), counted.meaning().to_owned());
         let (columns, rows) = if counted == Count::LongestOutage {
+            if !results.leaderless.is_empty() {
+                let names: Vec<String> =
+                    results.leaderless.iter().map(ToString::to_string).collect();
+                note = format!("Still down, without a leader: {}. {note}", list(&names));
+            }
             (["Publisher", "Outage"], results.outages.iter().map(outage_row).collect())
         } else {
             let mut entries: Vec<Entry<'_>> = results.entries(counted).take(LISTED).collect();
@@ -87,7 +92,7 @@ impl Runs {
 }
 
 fn outage_row(outage: &Outage) -> ListingRow {
-    let what = format!("No answer from {} for {}.", outage.stream, length(outage.length()));
+    let what = format!("No answer from {} for {}.", outage.stream, length(outage));
     let (time, target) = (clock(outage.from.at), Target::Position(outage.from.position));
     ListingRow { time, target, cells: vec![outage.client.to_string(), what] }
 }

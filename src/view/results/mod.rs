@@ -8,8 +8,8 @@ mod listing;
 mod tests;
 
 use crate::kernel::{Span, Time};
-use crate::view::base::format::{brief, grouped};
-use crate::world::results::{Count, Results};
+use crate::view::base::format::{self, brief, grouped};
+use crate::world::results::{Count, Outage, Results};
 
 pub use axis::TimeAxis;
 pub use chart::{Chart, ChartKind};
@@ -18,6 +18,9 @@ pub use listing::{Listing, ListingRow, Target};
 /// What makes two publishes the same message, in one sentence.
 pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share a Nats-Msg-Id, or if the \
     second is a retry or a fault's copy of the first; equal payloads are not enough.";
+
+/// The number of characters that fit above a column of counts.
+const COLUMN_HEAD: usize = 12;
 
 /// The runs whose results are shown.
 #[derive(Debug, Clone, Default)]
@@ -52,6 +55,15 @@ pub struct CountCell {
     pub is_trouble: bool,
 }
 
+/// Returns the head of a run's column: its name, unless that would crowd out the charts.
+pub fn column_head(run: usize, name: &str) -> &str {
+    match run {
+        _ if name.chars().count() <= COLUMN_HEAD => name,
+        0 => "original",
+        _ => "changed",
+    }
+}
+
 impl Runs {
     /// Returns the names of the runs.
     pub fn names(&self) -> Vec<String> {
@@ -62,24 +74,55 @@ impl Runs {
     pub fn row(&self, count: Count) -> CountRow {
         let cell = |(_, results): &(String, Results)| {
             let value = results.count(count);
-            let text = match count {
-                Count::LongestOutage if value == 0 => "none".to_owned(),
-                Count::LongestOutage => length(Span(value)),
-                _ => grouped(value),
-            };
-            CountCell { text, is_trouble: count.is_trouble() && value > 0 }
+            let is_trouble = count.is_trouble() && value > 0;
+            match count {
+                Count::LongestOutage if !results.leaderless.is_empty() => {
+                    CountCell { text: "still down".to_owned(), is_trouble: true }
+                }
+                Count::LongestOutage => {
+                    // A stream can be down for a while without a publisher that notices.
+                    let none = if results.faults.is_empty() { "none" } else { "none seen" };
+                    let text = results.outages.first().map_or_else(|| none.to_owned(), length);
+                    CountCell { text, is_trouble }
+                }
+                _ => CountCell { text: grouped(value), is_trouble },
+            }
         };
         let cells: Vec<CountCell> = self.all.iter().map(cell).collect();
         CountRow { count, differs: cells.first() != cells.last(), cells }
     }
 
-    /// Returns the charts that have something to show.
+    /// Returns the answer to "how many were lost or duplicated?" for a single run that has messages.
+    pub fn headline(&self) -> Option<String> {
+        let [(_, results)] = &self.all[..] else { return None };
+        let lost = format::count(results.count(Count::Lost), "message");
+        let twice = grouped(results.count(Count::StoredTwice));
+        let others = [
+            (Count::ProcessedTwice, "processed twice"),
+            (Count::Unreachable, "unreachable"),
+            (Count::StoredAnyway, "stored without an ack"),
+        ];
+        let others = others.into_iter().filter(|(count, _)| results.count(*count) > 0);
+        let others =
+            others.map(|(count, state)| format!("{} {state}", grouped(results.count(count))));
+        let parts: Vec<String> =
+            [format!("{lost} lost, {twice} stored twice")].into_iter().chain(others).collect();
+        (results.count(Count::Published) > 0).then(|| parts.join(", "))
+    }
+
+    /// Returns the charts that have something to show. Those in which two runs differ most come first,
+    /// since a low drawer has room for only two.
     pub fn charts(&self) -> Vec<Chart> {
-        ChartKind::ALL.into_iter().filter_map(|kind| Chart::new(kind, self)).collect()
+        let mut charts: Vec<Chart> =
+            ChartKind::ALL.into_iter().filter_map(|kind| Chart::new(kind, self)).collect();
+        charts.sort_by(|a, b| b.difference().total_cmp(&a.difference()));
+        charts
     }
 }
 
-/// Returns the length of an outage, without digits that nobody cares about.
-fn length(span: Span) -> String {
-    brief(Span::millis(span.as_millis().max(1)))
+/// Returns the length of an outage, without digits that nobody cares about: "5.2 s", or "≥ 5 s" if its end
+/// is not known.
+fn length(outage: &Outage) -> String {
+    let length = brief(Span::millis(outage.length().as_millis().max(1)));
+    if outage.is_over { length } else { format!("≥ {length}") }
 }

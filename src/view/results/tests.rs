@@ -1,8 +1,8 @@
 //! The table, the listings and the charts of a run in which an ack gets lost, alone and beside a calm one.
 
 use crate::client::{Call, Draft};
-use crate::kernel::{Span, Time};
-use crate::world::faults::LOSE_ACK;
+use crate::kernel::{LinkSpec, Span, Time};
+use crate::world::faults::{CRASH, LOSE_ACK};
 use crate::world::results::Count;
 use crate::world::{Input, World, scenes};
 
@@ -14,14 +14,17 @@ fn world(loses_ack: bool) -> World {
     if loses_ack {
         world.try_apply_input(&LOSE_ACK.at("checkout")).unwrap();
     }
-    for _ in 0..2 {
-        let message =
-            Draft { subject: "orders.new".into(), text: "one".into(), ..Draft::default() };
-        let call = Call::JsPublish { message, count: 1, retries: 0 };
-        world.try_apply_input(&Input::Call { client: "checkout".into(), call }).unwrap();
-        world.run_until(world.now() + Span::secs(6));
-    }
+    publish(&mut world);
+    publish(&mut world);
     world
+}
+
+/// Publishes the order, and lets six seconds pass.
+fn publish(world: &mut World) {
+    let message = Draft { subject: "orders.new".into(), text: "one".into(), ..Draft::default() };
+    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    world.try_apply_input(&Input::Call { client: "checkout".into(), call }).unwrap();
+    world.run_until(world.now() + Span::secs(6));
 }
 
 fn runs(worlds: &[(&str, &World)]) -> Runs {
@@ -38,10 +41,37 @@ fn the_table_shows_where_two_runs_differ() {
     let twice = runs.row(Count::StoredTwice);
     assert!(twice.differs && twice.cells[0].is_trouble && !twice.cells[1].is_trouble);
     assert!(!runs.row(Count::Lost).differs);
+    assert_eq!(runs.headline(), None);
     let drawn = format!("{:?}", runs.charts()[0].shapes());
     assert!(
         drawn.contains("run-0") && drawn.contains("run-1") && drawn.contains("the next ack of")
     );
+}
+
+#[test]
+fn an_outage_whose_end_is_not_known_says_so() {
+    let outage =
+        |world: &World| runs(&[("", world)]).row(Count::LongestOutage).cells.remove(0).text;
+    let mut world = world(false);
+    world.try_apply_input(&LOSE_ACK.at("checkout")).unwrap();
+    publish(&mut world);
+    assert_eq!(outage(&world), "≥ 5 s");
+    let headline = runs(&[("", &world)]).headline().unwrap();
+    assert_eq!(headline, "0 messages lost, 0 stored twice, 1 stored without an ack");
+    for server in ["us-east/n1", "us-east/n2", "us-east/n3"] {
+        world.try_apply_input(&CRASH.at(server)).unwrap();
+    }
+    assert_eq!(outage(&world), "still down");
+}
+
+#[test]
+fn the_chart_in_which_two_runs_differ_most_comes_first() {
+    let (mut near, mut far) = (world(false), world(false));
+    let spec = LinkSpec::latency(Span::millis(50));
+    far.try_apply_input(&Input::Link { a: "checkout".into(), b: "us-east".into(), spec }).unwrap();
+    publish(&mut near);
+    publish(&mut far);
+    assert_eq!(runs(&[("near", &near), ("far", &far)]).charts()[0].kind.title, "Publish latency");
 }
 
 #[test]

@@ -117,8 +117,7 @@ fn failure_clause(remarks: &[Remark]) -> Option<String> {
 
 fn duration_clause(sides: [Side<'_>; 2]) -> Option<String> {
     let [was, is] = sides.map(|side| side.duration);
-    differs([was, is], Span::millis(300))
-        .then(|| format!("it is all over after {is} (originally {was})"))
+    differs([was, is], Span::millis(300)).then(|| format!("the run takes {is} (originally {was})"))
 }
 
 fn count_clause(Topic { noun, state, .. }: &Topic, was: u64, is: u64) -> String {
@@ -135,7 +134,9 @@ fn count_clause(Topic { noun, state, .. }: &Topic, was: u64, is: u64) -> String 
 fn other_clauses(sides: [Side<'_>; 2]) -> impl Iterator<Item = String> {
     let [original, changed] = sides;
     let outage = sides.map(|side| side.results.longest_outage());
-    let outage = differs(outage, Span::millis(100)).then(|| match outage {
+    // An outage that still lasts has no length to compare.
+    let is_over = sides.iter().all(|side| side.results.leaderless.is_empty());
+    let outage = (is_over && differs(outage, Span::millis(100))).then(|| match outage {
         [was, Span::ZERO] => format!("there is no outage (originally {was})"),
         [Span::ZERO, is] => format!("there is an outage of {is} (originally none)"),
         [was, is] => format!("the longest outage lasts {is} (originally {was})"),

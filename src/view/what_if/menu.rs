@@ -29,7 +29,7 @@ pub struct MenuRow {
 pub struct MenuTarget {
     /// Its name in a change.
     pub id: String,
-    /// It in words, with the value that it has: "ORDERS (now R3)".
+    /// It in words, with the value that it has: "ORDERS (R3)".
     pub label: String,
     /// The ready values.
     pub choices: Vec<MenuChoice>,
@@ -61,7 +61,7 @@ fn target(kind: &ChangeKind, run: &Run, offer: Offer) -> MenuTarget {
     let subject = (kind.subject)(run, &offer.target);
     let label = match values.as_slice() {
         [] => subject,
-        _ => format!("{subject} (now {})", values.join(", then ")),
+        _ => format!("{subject} ({})", values.join(", then ")),
     };
     let choice = |value: &u64| MenuChoice {
         label: (kind.format)(*value),

@@ -39,20 +39,22 @@ pub struct Progress {
 pub struct PairModel {
     /// The names of the original and of the changed run: "original", "with R1".
     pub names: [String; 2],
-    /// The thing that was changed: "ORDERS". Empty if the name says it all.
+    /// The thing that was changed: "Replicas (ORDERS)". Empty if the name says it all.
     pub subject: String,
     /// True if the changed run is on the stage.
     pub shows_changed: bool,
+    /// The position at which the run on the stage ends.
+    pub end: u64,
     /// The difference, in one sentence.
     pub sentence: String,
-    /// A sentence for each action that went another way.
+    /// What the simulation leaves out of the change, then a sentence for each action that went another way.
     pub remarks: Vec<String>,
 }
 
 /// The outcomes of a run with other seeds.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SeedsModel {
-    /// The heading: "100 other seeds, with R1".
+    /// The heading: "Other seeds, with R1: the outcome depends on luck.".
     pub title: String,
     /// The outcomes that occurred, the worst first.
     pub outcomes: Vec<SeedOutcome>,

@@ -75,12 +75,15 @@ impl Pair {
             Side { world: &script.world, results: &results[0], duration: script.duration },
             Side { world: &repeated.world, results: &results[1], duration: repeated.duration },
         ];
+        let caveat = Some(change.caveat().to_owned()).filter(|caveat| !caveat.is_empty());
+        let remarks = difference::remarks(&script.run, &repeated.remarks);
         let model = PairModel {
             names: [original.name.clone(), change.label()],
-            subject: change.subject(&script.run),
+            subject: change.description(&script.run),
             shows_changed: false,
+            end: original.run.end,
             sentence: difference::sentence(&change, sides, &repeated.remarks),
-            remarks: difference::remarks(&script.run, &repeated.remarks),
+            remarks: caveat.into_iter().chain(remarks).collect(),
         };
         let changed = Source::new(change.label(), repeated.run);
         let hidden = Parked::replaying(&changed, position)?;
@@ -98,7 +101,11 @@ impl Pair {
     }
 
     pub(super) fn model(&self) -> PairModel {
-        PairModel { shows_changed: self.shows_changed, ..self.model.clone() }
+        PairModel {
+            shows_changed: self.shows_changed,
+            end: self.shown().run.end,
+            ..self.model.clone()
+        }
     }
 
     pub(super) fn results(&self) -> [(&str, &Results); 2] {

@@ -17,6 +17,8 @@ struct Trial {
     /// The outcomes that it had.
     outcomes: Vec<&'static str>,
     outage: Span,
+    /// True if the outage may be longer: its publisher stopped trying, or a stream is still down.
+    is_open: bool,
 }
 
 /// The outcome of a run in which the actions were not quite the same.
@@ -58,7 +60,9 @@ impl Tally {
             outcomes.push(SKIPPED);
         }
         let (seed, outage) = (repeated.run.topology.seed, results.longest_outage());
-        self.trials.push(Trial { seed, outcomes, outage });
+        let is_open = !results.leaderless.is_empty()
+            || results.outages.first().is_some_and(|one| !one.is_over);
+        self.trials.push(Trial { seed, outcomes, outage, is_open });
     }
 
     pub(super) fn model(&self) -> SeedsModel {
@@ -70,10 +74,14 @@ impl Tally {
             Some(SeedOutcome { sentence: format!("{outcome} in {times} of {tried} runs."), seed })
         };
         let outcomes = all.filter_map(outcome).chain(self.outages()).collect();
-        let title = match self.source.is_changed() {
+        let seeds = match self.source.is_changed() {
             true => format!("Other seeds, {}", self.source.name),
             false => "Other seeds".to_owned(),
         };
+        let is_alike = self.trials.chunk_by(|a, b| a.outcomes == b.outcomes).count() == 1;
+        let verdict =
+            if is_alike { "the outcome is always the same" } else { "the outcome depends on luck" };
+        let title = format!("{seeds}: {verdict}.");
         SeedsModel { title, outcomes }
     }
 
@@ -81,13 +89,14 @@ impl Tally {
     fn outages(&self) -> Option<SeedOutcome> {
         let worst = self.trials.iter().max_by_key(|trial| trial.outage)?;
         let least = self.trials.iter().map(|trial| trial.outage).min()?;
+        let more = if worst.is_open { " or more" } else { "" };
         let sentence = match (least, worst.outage) {
             (_, Span::ZERO) => return None,
-            (Span::ZERO, most) => format!("The longest outage lasted up to {most}."),
+            (Span::ZERO, most) => format!("The longest outage lasted up to {most}{more}."),
             (least, most) if least.to_string() == most.to_string() => {
-                format!("The longest outage lasted {most}.")
+                format!("The longest outage lasted {most}{more}.")
             }
-            (least, most) => format!("The longest outage lasted from {least} to {most}."),
+            (least, most) => format!("The longest outage lasted from {least} to {most}{more}."),
         };
         Some(SeedOutcome { sentence, seed: worst.seed })
     }

@@ -69,6 +69,7 @@ fn the_stage_switches_between_the_runs_and_ends_with_the_own_one() {
     let pair = page.what_if.model().pair.unwrap();
     assert!(pair.sentence.starts_with("With R1, 1 acknowledged message is only on"), "{pair:?}");
     assert_eq!((pair.shows_changed, page.replicas()), (true, 1));
+    assert_eq!(page.player.world().position(), pair.end);
     page.command(WhatIf::switch);
     assert_eq!((page.what_if.model().pair.unwrap().shows_changed, page.replicas()), (false, 3));
     page.command(WhatIf::switch);
@@ -76,6 +77,16 @@ fn the_stage_switches_between_the_runs_and_ends_with_the_own_one() {
     assert_eq!(page.replicas(), 3, "only one thing is changed");
     page.command(WhatIf::end);
     assert_eq!((page.what_if.model().pair, page.player.inputs()), (None, &*inputs));
+}
+
+#[test]
+fn the_answer_says_that_a_flush_costs_nothing_here() {
+    let mut page = Page::after_a_kill();
+    let mut says_so = |label| {
+        page.choose(label);
+        page.what_if.model().pair.unwrap().remarks.concat().contains("a flush takes no time")
+    };
+    assert_eq!([says_so("always"), says_so("memory")], [true, false]);
 }
 
 #[test]
@@ -107,7 +118,9 @@ fn seeds_are_counted_for_the_run_on_the_stage_and_lead_into_one() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
     page.command(WhatIf::try_seeds);
-    let first = page.what_if.model().seeds.unwrap().outcomes.remove(0);
+    let mut seeds = page.what_if.model().seeds.unwrap();
+    assert_eq!(seeds.title, "Other seeds, with R1: the outcome is always the same.");
+    let first = seeds.outcomes.remove(0);
     let all = format!("A message was only on unreachable servers in {SEEDS} of {SEEDS} runs.");
     assert_eq!(first.sentence, all);
     page.command(|what_if, stage| what_if.open_seed(stage, first.seed));

@@ -59,7 +59,8 @@ impl Count {
         match self {
             Self::Published => Row {
                 label: "Published",
-                meaning: "Messages sent to a stream, bucket or object store. A retry does not count again.",
+                meaning: "Messages sent to a stream, bucket or object store. A retry does not count again. \
+                    Those in no other row still wait for an answer, or asked for none.",
                 moment: |message| message.client.is_some().then_some(message.published),
             },
             Self::Acknowledged => Row {
@@ -69,7 +70,7 @@ impl Count {
             },
             Self::Rejected => Row {
                 label: "Rejected",
-                meaning: "The publisher got an error, so it knows that the message was not stored.",
+                meaning: "The publisher got an error, and no retry got an ack. The message is not stored.",
                 moment: |message| {
                     matches!(message.outcome, Outcome::Rejected(_)).then_some(message.answered)
                 },
@@ -91,7 +92,7 @@ impl Count {
             },
             Self::LongestOutage => Row {
                 label: "Longest outage",
-                meaning: "The longest time that a publisher kept trying while its stream did not answer.",
+                meaning: "The longest time that a publisher got no answer. ≥ means that none came.",
                 moment: |_| None,
             },
             Self::Lost => Row {

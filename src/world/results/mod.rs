@@ -54,6 +54,8 @@ pub struct Results {
     pub faults: Vec<FaultSpan>,
     /// The longest outages, longest first.
     pub outages: Vec<Outage>,
+    /// The streams that have no leader at the end, while a fault lasts. No client need have noticed.
+    pub leaderless: Vec<Arc<str>>,
     messages: Messages,
     lost: Arc<[MessageId]>,
     unreachable: Arc<[MessageId]>,
@@ -143,7 +145,10 @@ impl World {
         let Some(mut record) = self.record.clone() else { return Results::default() };
         record.finish(self);
         let (lost, unreachable) = whereabouts::missing(self, &record);
+        let streams = if record.faults.is_any_active() { self.streams() } else { Vec::new() };
+        let leaderless = streams.iter().filter(|view| view.leader().is_none());
         Results {
+            leaderless: leaderless.map(|view| Arc::clone(view.name)).collect(),
             start: record.buckets.start(),
             end: Moment::of(self),
             latency: record.buckets.mean_latency(),

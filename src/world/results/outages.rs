@@ -26,6 +26,8 @@ pub struct Outage {
     pub from: Moment,
     /// The time of the next answer, or else of the last failure.
     pub to: Time,
+    /// True if an answer ended it. Otherwise the client has not found out how long it lasts.
+    pub is_over: bool,
 }
 
 /// The outages of a run.
@@ -50,11 +52,14 @@ impl Outages {
             return;
         }
         match self.open.get_mut(&publisher) {
-            Some(outage) if sent.at <= outage.to + PAUSE => outage.to = now,
+            // A later publish can fail first: "no responders" comes sooner than a timeout.
+            Some(outage) if sent.at <= outage.to + PAUSE => {
+                (outage.from, outage.to) = (outage.from.min(sent), now);
+            }
             _ => {
                 let (client, stream) = publisher.clone();
-                let before =
-                    self.open.insert(publisher, Outage { client, stream, from: sent, to: now });
+                let outage = Outage { client, stream, from: sent, to: now, is_over: false };
+                let before = self.open.insert(publisher, outage);
                 self.end(before);
             }
         }
@@ -64,7 +69,7 @@ impl Outages {
     pub(super) fn answered(&mut self, publisher: Publisher, sent: Time, now: Time) {
         let mut outage = self.open.remove(&publisher);
         if let Some(outage) = outage.as_mut().filter(|outage| sent <= outage.to + PAUSE) {
-            outage.to = now;
+            (outage.to, outage.is_over) = (now, true);
         }
         self.end(outage);
         self.last_answers.insert(publisher, now);

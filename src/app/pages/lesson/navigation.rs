@@ -123,7 +123,7 @@ fn step_bar(player: PlayerHandle, lesson: CurrentLesson, playing: Memo<bool>) ->
         </button>
         <button
             type="button"
-            class="btn"
+            class="btn way__next"
             class:pri=can_go
             aria-disabled=move || (!can_go()).to_string()
             title=why

@@ -28,6 +28,14 @@ impl PlayerHandle {
             .with_value(|state| (state.player.world().digest(), state.player.world().now(), pair))
     }
 
+    /// Returns the answer to the what-if, while one of the runs that are compared rests at its end.
+    pub(crate) fn what_if_answer(self) -> Option<String> {
+        let (what_if, model) = (self.what_if.read(), self.model.read());
+        let pair = what_if.pair.as_ref()?;
+        let is_at_end = !model.playback.playing && model.playback.position >= pair.end;
+        is_at_end.then(|| pair.sentence.clone())
+    }
+
     /// Puts one of the two runs that are compared on the stage.
     pub(crate) fn show_run(self, run: usize) {
         if run != self.run_on_stage() {

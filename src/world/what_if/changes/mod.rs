@@ -117,6 +117,18 @@ impl Change {
         self.row().map_or_else(String::new, |kind| (kind.subject)(run, &self.target))
     }
 
+    /// Returns its kind with that thing: "Replicas (ORDERS)". Empty if its label says it all.
+    pub fn description(&self, run: &Run) -> String {
+        let subject = self.subject(run);
+        let kind = self.row().filter(|_| !subject.is_empty());
+        kind.map_or_else(String::new, |kind| format!("{} ({subject})", kind.title))
+    }
+
+    /// Returns what the simulation leaves out of its effects; empty if nothing.
+    pub fn caveat(&self) -> &'static str {
+        self.row().map_or("", |kind| kind.caveat)
+    }
+
     /// Changes the plan of a run. Returns the inputs that had set another value on purpose.
     pub(super) fn apply(&self, run: &Run, plan: &mut Plan) -> Result<Vec<usize>, String> {
         let kind = self.row().ok_or("This page does not know this kind of change.")?;

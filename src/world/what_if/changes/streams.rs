@@ -12,6 +12,7 @@ use super::plan::{Plan, api_subject, edit_body};
 pub(super) static REPLICAS: ChangeKind = ChangeKind {
     name: "replicas",
     title: "Replicas",
+    caveat: "",
     ready: &[1, 2, 3, 4, 5],
     format: |replicas| format!("R{replicas}"),
     label: |replicas| format!("with R{replicas}"),
@@ -31,6 +32,7 @@ pub(super) static REPLICAS: ChangeKind = ChangeKind {
 pub(super) static STORAGE: ChangeKind = ChangeKind {
     name: "storage",
     title: "Storage",
+    caveat: "",
     ready: &[0, 1],
     format: |value| storage_name(value == 1).to_owned(),
     label: |value| format!("with {} storage", storage_name(value == 1)),
