@@ -1,8 +1,9 @@
 //! The first settings of an application that is added: they suit the place where it is added and the streams
 //! that exist.
 
-use crate::client::behaviour::Source;
+use crate::client::behaviour::{Job, Source};
 use crate::client::{Behaviour, Deliver};
+use crate::kernel::Span;
 use crate::nats::api::{Retention, StreamConfig};
 use crate::nats::subject::tokens;
 use crate::world::bucket::BucketKind;
@@ -45,6 +46,10 @@ pub fn new_app(
             let mut all = stream.into_iter().chain(&streams);
             if let Some(bucket) = all.find_map(|view| view.name.strip_prefix("KV_")) {
                 bucket.clone_into(&mut knobs.bucket);
+            }
+            // Half of its interval and the round trips: two of them race, whenever each has started.
+            if knobs.job == Job::Counter {
+                knobs.think = Span::millis(500);
             }
         }
         Behaviour::Subscriber(knobs) => {

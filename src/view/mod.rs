@@ -6,8 +6,8 @@
 //! ever flows back into the engine.
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
-//! `camera`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`, `inspect`,
-//! `lesson_panel`, `results`, `player`, `what_if`.
+//! `camera`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
+//! `inspect`, `lesson_panel`, `results`, `player`, `what_if`.
 
 pub mod actions;
 pub mod base;
@@ -23,6 +23,7 @@ pub mod player;
 pub mod query;
 pub mod results;
 pub mod shapes;
+pub mod side_panel;
 pub mod stage;
 pub mod what_if;
 

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings, started } from "./support/browser.mjs";
 import { add, button, caption, drawn, fault, inspector } from "./support/page.mjs";
-import { openTab, pause, rest, select, stageFor } from "./support/page.mjs";
+import { openMenu, openTab, pause, rest, select, stageFor } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 const SIZES = [[1440, 900], [1280, 720], [700, 520], [390, 844]];
@@ -88,6 +88,31 @@ journey("on a phone, the inspector leaves the selection in sight", async (page) 
     assert.ok(!overlap(...boxes), thing);
   }
 }, { query: "?scene=config-bucket", ...at(390, 844) });
+
+for (const [width, height] of SIZES.slice(1, 3)) {
+  journey(`at ${width}x${height}, the inspector leaves the selection and Publish in reach`, async (page) => {
+    for (const name of ["server n1", "server n2", "server n3", "app api", "stream KV_config"]) {
+      const thing = `.stage__svg [aria-label^="${name},"]`;
+      await select(page, thing);
+      await drawn(page);
+      await drawn(page);
+      const panel = await inspector(page).boundingBox();
+      for (const part of [name.startsWith("stream") ? ".switch" : thing, ".press"]) {
+        assert.ok(!overlap(panel, await page.locator(part).first().boundingBox()), `${name}: ${part}`);
+      }
+    }
+  }, { query: "?scene=config-bucket", ...at(width, height) });
+}
+
+journey("the menu Faults restarts a server that it has killed", async (page) => {
+  for (const action of ["Kill n1", "Restart n1"]) {
+    const menu = await openMenu(page, "Faults");
+    await menu.getByLabel("Break one thing").selectOption("us-east/n1");
+    await button(menu, action).click();
+    await rest(page);
+  }
+  assert.equal(await page.locator(".fault-list__count").count(), 0);
+}, at(1280, 720));
 
 journey("the drawer is resized by mouse, finger and keyboard", async (page) => {
   const panel = await openTab(page, "Wire");

@@ -75,7 +75,8 @@ fn Usual(done: Trigger) -> impl IntoView {
     }
 }
 
-/// The faults of the selected thing. The menu covers the stage, so it has a list to select from.
+/// The faults of the selected thing, and what ends them. The menu covers the stage, so it has a list to
+/// select from.
 #[component]
 fn OfSelection(done: Trigger) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
@@ -92,7 +93,8 @@ fn OfSelection(done: Trigger) -> impl IntoView {
     });
     let actions = Memo::new(move |_| {
         let model = player.model.read();
-        let usual = model.inspection.iter().flat_map(|of| &of.actions).filter(|one| one.fault);
+        let all = model.inspection.iter().flat_map(|of| &of.actions);
+        let usual = all.filter(|one| one.fault || one.kind.heals());
         usual.chain(&model.faults.more).cloned().collect::<Vec<_>>()
     });
     let option = move |(id, name): (String, String)| {

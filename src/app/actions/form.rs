@@ -180,7 +180,7 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
                 {(!more.is_empty())
                     .then(|| {
                         view! {
-                            <details>
+                            <details on:toggle=show_opened>
                                 <summary>"More settings"</summary>
                                 {more}
                             </details>
@@ -189,13 +189,28 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
             </div>
             {move || form_state.server_error(player, None)}
             <div class="form__foot">
-                <code aria-label="Command">{move || form_state.command_line()}</code>
+                <code aria-label="Command">{move || words(&form_state.command_line())}</code>
                 <button type="submit" class="btn pri" aria-disabled=move || waits().to_string()>
                     {move || if waits() { "Waiting…" } else { "Run" }}
                 </button>
             </div>
         </form>
     }
+}
+
+/// Scrolls to the fields that were just revealed, unless one of them has the focus and is in view already.
+fn show_opened(event: web_sys::Event) {
+    let details = event_target::<web_sys::Element>(&event);
+    if details.has_attribute("open")
+        && query::<web_sys::Element>(".form details .form__row :focus").is_none()
+    {
+        details.scroll_into_view();
+    }
+}
+
+/// Returns a line in pieces, so that it wraps between its words and not after the dashes of a flag.
+fn words(line: &str) -> impl IntoView + use<> {
+    line.split(' ').map(|word| view! { <span>{word.to_owned()}</span>" " }).collect_view()
 }
 
 /// Returns the server's error in its own words, and the story of it.
@@ -303,7 +318,7 @@ fn control(form_state: FormState, n: usize, field: Field, id: String, label: &st
             <textarea id=id aria-describedby=about rows="2" spellcheck="false" placeholder="One per line" prop:value=text on:input=typed></textarea>
         }.into_any(),
         Control::Text | Control::Steps => {
-            let default = field.flag.default;
+            let (default, placeholder) = (field.flag.default, field.placeholder());
             let by = move |from: &str, steps: i32| {
                 let to = step(kind, if from.is_empty() { default } else { from }, steps);
                 to.map(|to| form_state.set(n, to)).is_some()
@@ -320,7 +335,7 @@ fn control(form_state: FormState, n: usize, field: Field, id: String, label: &st
                     autocomplete="off"
                     autocapitalize="off"
                     spellcheck="false"
-                    placeholder=field.flag.default
+                    placeholder=placeholder
                     prop:value=text
                     on:input=typed
                     on:keydown=move |event| {

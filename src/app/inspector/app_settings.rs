@@ -145,11 +145,13 @@ fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
             }.into_any()
         }
     };
+    // The name of a switch does not say what happens without it.
+    let help_class = if matches!(knob.kind, KnobKind::Switch) { "knob__help" } else { "unseen" };
     Some(view! {
         <div class="knob" class:knob--slides=!knob.kind.steps().is_empty() title=knob.help>
             <label for=id>{knob.label}</label>
             {control}
-            <span class="unseen" id=help>{knob.help}</span>
+            <span class=help_class id=help>{knob.help}</span>
             {move || error.get().map(|why| view! { <p class="knob__error" role="alert">{why}</p> })}
         </div>
     })

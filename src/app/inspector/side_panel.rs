@@ -4,6 +4,8 @@
 use leptos::prelude::*;
 
 use crate::view::Entity;
+use crate::view::model::{Rect, Stage};
+use crate::view::side_panel::Place;
 
 use super::Inspector;
 use crate::app::actions::form::ActionForm;
@@ -14,33 +16,21 @@ use crate::app::state::overlays::{Overlays, focus_stage};
 use crate::app::state::panels::Panels;
 use crate::app::widgets::icon::Icon;
 
-/// The width that the panel covers with its margins, in pixels: see the style sheet.
-const COVERED: f64 = 360.0;
-
-/// The place of the panel. A phone has it at the top or the bottom, other screens at a side.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-struct Place {
-    left: bool,
-    top: bool,
-    /// The free height between the thing and that edge of the stage, in pixels.
-    room: u32,
-}
-
-impl Place {
-    /// Returns the place away from a thing. The panel changes its side only if it would cover the thing.
-    fn away_from(self, entity: &Entity) -> Option<Self> {
-        let stage = query::<web_sys::Element>("#stage")?.get_bounding_client_rect();
-        let selector = format!(".stage__svg [data-entity=\"{}\"]", entity.id());
-        let thing = query::<web_sys::Element>(&selector)?.get_bounding_client_rect();
-        let (before, after) = (thing.left() - stage.left(), stage.right() - thing.right());
-        let left = match (before < COVERED, after < COVERED) {
-            (false, false) => self.left,
-            // A thing as wide as the stage has its name and its first messages at the left.
-            _ => before > after && before > COVERED / 2.0,
-        };
-        let (above, below) = (thing.top() - stage.top(), stage.bottom() - thing.bottom());
-        Some(Self { left, top: above > below, room: above.max(below) as u32 })
-    }
+/// Measures the stage, and returns the place away from a thing on it.
+fn away_from(entity: &Entity, picture: &Stage) -> Option<Place> {
+    let stage = query::<web_sys::Element>("#stage")?.get_bounding_client_rect();
+    let measure = |selector: String| {
+        let part = query::<web_sys::Element>(&selector)?.get_bounding_client_rect();
+        Some(Rect::new(part.x() - stage.x(), part.y() - stage.y(), part.width(), part.height()))
+    };
+    let part = |entity: &Entity| measure(format!(".stage__svg [data-entity=\"{}\"]", entity.id()));
+    let publishers = picture.apps.iter().filter(|app| app.button.is_some());
+    let buttons: Vec<Rect> = publishers.filter_map(|app| part(&app.entity)).collect();
+    Some(Place::away_from(
+        part(entity)?,
+        &buttons,
+        Rect::new(0.0, 0.0, stage.width(), stage.height()),
+    ))
 }
 
 /// The inspector while something is selected, and the form while one is open.
@@ -62,14 +52,17 @@ pub(crate) fn SidePanel() -> impl IntoView {
             overlays.form.set(None);
         }
     });
+    let window = Memo::new(move |_| player.model.read().stage.window);
     Effect::new(move |_| {
-        // The drawer changes the size of the stage.
-        panels.tab.track();
-        panels.height.track();
+        // On a stage of another size, things have other places.
+        window.track();
         let Some(entity) = selection.get() else { return place.set(Place::default()) };
-        // The stage is measured and drawn first.
+        // The stage is drawn first.
         let look = move || {
-            place.try_update(|place| *place = place.away_from(&entity).unwrap_or(*place));
+            let found = player.model.try_with_untracked(|model| away_from(&entity, &model.stage));
+            if let Some(found) = found.flatten() {
+                place.try_set(found);
+            }
         };
         request_animation_frame(move || request_animation_frame(look));
     });
@@ -107,6 +100,8 @@ pub(crate) fn SidePanel() -> impl IntoView {
             class:left=move || place.get().left
             class:top=move || place.get().top
             style=("--room", move || format!("{}px", place.get().room))
+            style=("--below", move || format!("{}px", place.get().below))
+            style=("--free", move || place.get().width.map_or_else(|| "100%".to_owned(), |w| format!("{w}px")))
         >
             {move || is_shown.get().then(inspector)}
             <ActionForm/>

@@ -59,7 +59,8 @@ const EDIT: Command = Command {
 };
 
 const OBJECT_METADATA: Flag =
-    Flag::new("metadata", Kind::Pair, "Only here: metadata, as name=value").many();
+    Flag::new("metadata", Kind::Pair, "Metadata, as name=value (the real CLI has no such flag)")
+        .many();
 
 const PUT: Command = Command {
     verb: Verb::ObjectPut,
@@ -76,7 +77,11 @@ const PUT: Command = Command {
         PROGRESS,
         FORCE,
         Flag::new("text", Kind::Text, "Use this text as content"),
-        Flag::new("size", Kind::Bytes, "Only here: use this many random bytes instead of a file"),
+        Flag::new(
+            "size",
+            Kind::Bytes,
+            "This many random bytes, not a file (the real CLI has no such flag)",
+        ),
         Flag::new("seed", Kind::Number, "Choose other random bytes").default("0"),
         OBJECT_METADATA,
     ]],

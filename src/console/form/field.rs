@@ -114,6 +114,15 @@ impl Field {
         self.options.dedup_by(|next, word| next == word || is_word && word.starts_with(&**next));
     }
 
+    /// Returns what an empty field shows: its default, or an example of a value that needs a unit.
+    pub const fn placeholder(&self) -> &'static str {
+        match (self.flag.default.is_empty(), self.flag.kind) {
+            (true, Kind::Duration) => "such as 30s",
+            (true, Kind::Bytes) => "such as 64KB",
+            _ => self.flag.default,
+        }
+    }
+
     pub(super) const fn is_argument(&self) -> bool {
         matches!(self.place, FieldKind::Argument { .. })
     }

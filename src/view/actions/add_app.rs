@@ -61,4 +61,19 @@ mod tests {
         assert!(text.contains(r#""ordered":{"stream":"ORDERS""#), "{text}");
         assert!(new_app(&world, "broker", None).is_none());
     }
+
+    #[test]
+    fn two_counters_race_whenever_the_second_is_added() {
+        for later in [100, 300, 500, 700, 900] {
+            let mut world = World::new(scenes::config_bucket()).expect("a scene");
+            for wait in [later, 5_000] {
+                let spec = new_app(&world, "counter", None).expect("a counter");
+                world.try_apply_input(&crate::world::Input::AddClient(spec)).expect("possible");
+                world.run_until(world.now() + crate::kernel::Span::millis(wait));
+            }
+            let refused =
+                |name| Some(world.client(world.process(name)?)?.program()?.counters().refused);
+            assert!(refused("counter-1").max(refused("counter-2")) > Some(0), "{later} ms");
+        }
+    }
 }

@@ -63,6 +63,16 @@ fn holding(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> StoredEn
     });
     let info = &object.info;
     let mut facts: Vec<Fact> = Vec::new();
+    // What the user has written comes first.
+    if let Some(description) = info.description.as_deref().filter(|text| !text.is_empty()) {
+        facts.push(fact("description", description));
+    }
+    for (name, value) in info.header_lines() {
+        facts.push(fact(&name, value));
+    }
+    for (name, value) in info.metadata.iter() {
+        facts.push(fact(name, value));
+    }
     if info.deleted {
         facts.push(fact("upload", &info.nuid));
     } else if let Some(to) = info.link() {
@@ -72,15 +82,6 @@ fn holding(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> StoredEn
         facts.push(fact("size", format!("{} in {chunks}", size(info.size))));
         facts.push(fact("digest", info.digest.as_deref().unwrap_or_default()));
         facts.push(fact("upload", &info.nuid));
-    }
-    if let Some(description) = info.description.as_deref().filter(|text| !text.is_empty()) {
-        facts.push(fact("description", description));
-    }
-    for (name, value) in info.header_lines() {
-        facts.push(fact(&name, value));
-    }
-    for (name, value) in info.metadata.iter() {
-        facts.push(fact(name, value));
     }
     StoredEntry {
         age: Some(age(now.since(object.meta.at))),

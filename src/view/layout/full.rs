@@ -37,6 +37,10 @@ const RING: f64 = 130.0;
 const HEAD: f64 = 30.0;
 /// The least height of a stage that has room for more apps.
 const ROOMY: f64 = 430.0;
+/// A stage is flat if it is at least this wide, and too low for apps, servers and a tape below each other.
+const FLAT: (f64, f64) = (800.0, 2.0 * EDGE + PILL + STRIP + HEAD + SERVERS + PITCH);
+/// The part of a panel's width that its servers take on a flat stage.
+const SERVERS_SHARE: f64 = 0.36;
 /// The least width of a panel.
 const NARROWEST: f64 = 212.0;
 /// The distance between two rows of panels.
@@ -56,18 +60,23 @@ pub(super) fn grid(
     let pill = if w < SMALL.0 && h < SMALL.1 { LOW_PILL } else { PILL };
     let cell_w = ((w - 2.0 * pad - gap * (columns - 1) as f64) / columns as f64).max(NARROWEST);
     let row_h = (h - 2.0 * EDGE - ROWS_APART * (rows - 1) as f64) / rows as f64;
+    // On a flat stage, the streams stand beside the servers, so that they stay in view.
+    let is_flat = count == 1 && w >= FLAT.0 && h < FLAT.1;
+    let (aside, above) = if is_flat { (cell_w * SERVERS_SHARE, 0.0) } else { (0.0, SERVERS) };
     let mut y = area.y + EDGE;
     let mut placed = Vec::new();
     for members in order(clusters, columns).chunks(columns) {
         let places: Vec<(&ClusterSlots, Streams)> = members
             .iter()
             .filter_map(|n| clusters.get(*n))
-            .map(|cluster| (*cluster, Streams::new(cluster, cell_w - 2.0 * INNER, stream_columns)))
+            .map(|cluster| {
+                (*cluster, Streams::new(cluster, cell_w - aside - 2.0 * INNER, stream_columns))
+            })
             .collect();
         let pill_rows = places.iter().map(|(c, _)| pill_rows(c, cell_w)).max().unwrap_or(1);
         let strip = pill_rows as f64 * (pill + PILLS_APART) - PILLS_APART + STRIP;
         let streams = places.iter().map(|(_, streams)| streams.height).fold(PITCH, f64::max);
-        let panel_h = (row_h - strip).max(HEAD + SERVERS + streams);
+        let panel_h = (row_h - strip).max(HEAD + SERVERS.max(above + streams));
         // If there is room, a second row of apps takes only the uppermost part of the panel, which is empty,
         // so no server and no tape moves.
         let kept = match count == 1 && h >= ROOMY && pill_rows < 2 {
@@ -77,20 +86,28 @@ pub(super) fn grid(
         // There is room for a few streams whether they exist or not, so that a new one moves nothing.
         let inner = panel_h - kept - HEAD;
         let fit = |servers: f64, most: f64| ((inner - servers) / PITCH).floor().min(most) * PITCH;
-        let streams = streams.max(fit(RING, 3.0)).max(fit(SERVERS, 2.0));
+        let reserved = fit(RING, 3.0).max(fit(SERVERS, 2.0));
+        // Cards get all the room that the servers can spare, so that they grow downwards.
+        let cards =
+            places.iter().filter_map(|(_, streams)| streams.with_empty_cards).reduce(f64::max);
+        let spare = cards.map_or(0.0, |least| {
+            inner - if inner - RING >= least + 2.0 * CARD_ROW { RING } else { SERVERS }
+        });
+        let streams = if is_flat { inner } else { streams.max(reserved).max(spare) };
         // A row that is not full is centred.
         let missing = (columns - members.len()) as f64;
         let indent = area.x + pad + missing * (cell_w + gap) / 2.0;
         for (column, (n, (cluster, own))) in members.iter().zip(places).enumerate() {
             let panel =
                 Rect::new(indent + column as f64 * (cell_w + gap), y + strip, cell_w, panel_h);
-            let zone =
-                Rect::new(panel.x + 16.0, panel.y + kept + HEAD, cell_w - 32.0, inner - streams);
+            let (zone_w, zone_h) =
+                if is_flat { (aside, SERVERS) } else { (cell_w, inner - streams) };
+            let zone = Rect::new(panel.x + 16.0, panel.y + kept + HEAD, zone_w - 32.0, zone_h);
             let radius = radius(cluster.servers, zone);
             let (servers, row) = place_servers(cluster.servers, zone, radius);
             let moved = |tape: Rect| Rect {
-                x: panel.x + INNER + tape.x,
-                y: zone.bottom() + tape.y,
+                x: panel.x + aside + INNER + tape.x,
+                y: zone.y + (inner - streams) + tape.y,
                 ..tape
             };
             let layout = ClusterLayout {
@@ -116,6 +133,8 @@ struct Streams {
     /// The place of one more tape.
     next: Rect,
     height: f64,
+    /// The height if all cards were empty; none if there is no card.
+    with_empty_cards: Option<f64>,
 }
 
 impl Streams {
@@ -126,7 +145,7 @@ impl Streams {
         // For each column, its height if all cards were empty, and its true height. The first one decides, so
         // that no stream changes its column when a card grows.
         let mut heights = vec![(0.0_f64, 0.0_f64); columns];
-        let mut place = |rows: Option<usize>| {
+        let place = |heights: &mut [(f64, f64)], rows: Option<usize>| {
             let all = heights.iter_mut().enumerate();
             let Some((column, (empty, y))) = all.min_by(|(_, a), (_, b)| a.0.total_cmp(&b.0))
             else {
@@ -139,9 +158,16 @@ impl Streams {
             tape
         };
         let tapes: Vec<Rect> =
-            cluster.streams.iter().map(|stream| place(stream.card_rows())).collect();
+            cluster.streams.iter().map(|stream| place(&mut heights, stream.card_rows())).collect();
         let height = tapes.iter().map(|tape| tape.bottom() + TAPE_FOOT).fold(0.0, f64::max);
-        Self { next: place(None), tapes, height }
+        let least = heights.iter().map(|(empty, _)| *empty).fold(0.0, f64::max);
+        let has_card = cluster.streams.iter().any(|stream| stream.card_rows().is_some());
+        Self {
+            next: place(&mut heights, None),
+            tapes,
+            height,
+            with_empty_cards: has_card.then_some(least),
+        }
     }
 }
 

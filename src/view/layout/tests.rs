@@ -152,6 +152,36 @@ fn a_lower_stage_folds_no_cluster_that_has_room_beside_the_others() {
 }
 
 #[test]
+fn a_card_grows_downwards() {
+    for (size, keys) in [((1280.0, 306.0), 30), ((1440.0, 700.0), 14), ((1280.0, 522.0), 10)] {
+        let mut places = Slots::new([3]);
+        places.stream(0, &Arc::from("KV_config"));
+        let before = Layout::new(&places, hints(size));
+        let keys: Vec<String> = (0..keys).map(|n| format!("key{n}")).collect();
+        places.rows((0, 0), usize::MAX, &keys.iter().map(String::as_str).collect::<Vec<_>>(), 0);
+        let after = Layout::new(&places, hints(size));
+        assert_eq!(before.window, after.window, "{size:?}");
+        let [before, after] = [before, after].map(|layout| layout.clusters[0].tapes[0]);
+        assert!(
+            after.h > before.h && (after.y - before.y).abs() < 0.01,
+            "{size:?}: {before:?}, {after:?}"
+        );
+    }
+}
+
+#[test]
+fn a_flat_stage_has_its_streams_in_view_beside_the_servers() {
+    for servers in 1..=5 {
+        let layout = Layout::new(&places(&[servers], 2, 3), hints((1160.0, 196.0)));
+        assert!(layout.fits(), "{:?}", layout.view);
+        let solids = solids(&layout);
+        for (n, a) in solids.iter().enumerate() {
+            assert!(solids[n + 1..].iter().all(|b| !a.overlaps(b)), "{servers} servers: {a:?}");
+        }
+    }
+}
+
+#[test]
 fn a_place_is_kept() {
     let mut places = Slots::new([3]);
     let (a, b): (Arc<str>, Arc<str>) = ("Z".into(), "A".into());

@@ -355,3 +355,10 @@ pub enum ActionKind {
     /// Remove an application.
     Remove,
 }
+
+impl ActionKind {
+    /// Returns whether it ends a fault.
+    pub const fn heals(self) -> bool {
+        matches!(self, Self::Restart | Self::Resume | Self::Heal)
+    }
+}

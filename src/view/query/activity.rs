@@ -9,13 +9,13 @@ use crate::kernel::Time;
 
 use crate::view::base::format::count;
 
-/// The length of the longest value that is shown beside its key if there are several.
-const SHORT_VALUE: usize = 6;
+/// The least number of characters that are left of a shortened value.
+const SHORT_VALUE: usize = 4;
 /// The length of the longest setting that is shown with its whole key.
 const SHORT_SETTING: usize = 16;
 
-/// Describes the current activity for an application's pill, where there is little room.
-pub(crate) fn few_words(client: &Client) -> Option<String> {
+/// Describes the current activity for an application's pill, which has room for this many characters.
+pub(crate) fn few_words(client: &Client, room: usize) -> Option<String> {
     Some(match client.activity()? {
         Activity::Working { task, .. } if task.deliveries > 1 => format!("retrying {}", task.seq),
         Activity::Working { task, .. } => format!("working on {}", task.seq),
@@ -26,7 +26,7 @@ pub(crate) fn few_words(client: &Client) -> Option<String> {
             Some(values)
                 if values.len() > 1 || what.len() > SHORT_SETTING && !values.is_empty() =>
             {
-                several(values)
+                several(values, room)
             }
             // The important part first: the rest may be cut off.
             _ => what.replace("leader, revision ", "leads, rev. "),
@@ -35,18 +35,21 @@ pub(crate) fn few_words(client: &Client) -> Option<String> {
     })
 }
 
-/// Returns the settings that an app has read, each by the last word of its key. Of several, only short values
-/// are shown: "host=db3, port=5432".
-fn several(values: &BTreeMap<String, String>) -> String {
-    let one = |(key, value): (&String, &String)| {
-        let key = key.rsplit('.').next().unwrap_or(key);
-        if values.len() > 1 && value.len() > SHORT_VALUE {
-            key.to_owned()
-        } else {
-            format!("{key}={value}")
-        }
+/// Returns the settings that an app has read, each by the last word of its key. The longest values are
+/// shortened if then all fit: "host=db-1.…, port=5432".
+fn several(values: &BTreeMap<String, String>, room: usize) -> String {
+    let text = |longest: usize| {
+        let one = |(key, value): (&String, &String)| {
+            let key = key.rsplit('.').next().unwrap_or(key);
+            match value.chars().nth(longest + 1) {
+                Some(_) => format!("{key}={}…", value.chars().take(longest).collect::<String>()),
+                None => format!("{key}={value}"),
+            }
+        };
+        values.iter().take(room).map(one).collect::<Vec<_>>().join(", ")
     };
-    values.iter().map(one).collect::<Vec<_>>().join(", ")
+    let mut texts = (SHORT_VALUE..=room).rev().map(&text);
+    texts.find(|text| text.chars().count() <= room).unwrap_or_else(|| text(room))
 }
 
 /// Describes the current activity: "working on 7".
@@ -141,4 +144,18 @@ pub(crate) fn held_tasks(client: &Client, now: Time) -> Vec<(Arc<Task>, String)>
             (task, how)
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_value_is_shortened_and_never_left_out() {
+        let pairs = [("db.host", "db-1.internal"), ("db.port", "5432")];
+        let values = pairs.map(|(key, value)| (key.to_owned(), value.to_owned())).into();
+        assert_eq!(several(&values, 30), "host=db-1.internal, port=5432");
+        assert_eq!(several(&values, 22), "host=db-1.…, port=5432");
+        assert!(several(&values, 14).starts_with("host=db-1.internal"));
+    }
 }

@@ -89,7 +89,8 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Opt
         style,
         tone,
     };
-    let does = does(spec, role(view.names, process), client);
+    let room = ((right - left) / TextStyle::SmallMono.width("0")) as usize;
+    let does = does(spec, role(view.names, process), client, room);
     // The end of a subject tells more than its beginning.
     let published =
         spec.and_then(|spec| spec.publishes.as_ref()).filter(|(subject, _)| *subject == does);
@@ -227,9 +228,9 @@ fn end_of(subject: &str, width: f64) -> String {
     text
 }
 
-/// Returns an app's activity in a few words.
-fn does(spec: Option<&ClientSpec>, role: Role, client: Option<&Client>) -> String {
-    if let Some(words) = client.and_then(activity::few_words) {
+/// Returns an app's activity in a few words; its pill has room for this many characters.
+fn does(spec: Option<&ClientSpec>, role: Role, client: Option<&Client>, room: usize) -> String {
+    if let Some(words) = client.and_then(|client| activity::few_words(client, room)) {
         return words;
     }
     if let Some(words) = client.filter(|_| role == Role::Publisher).and_then(last_call) {
@@ -280,6 +281,7 @@ fn watched(client: &Client) -> Option<String> {
         Call::Kv(watch) if op.outcome.is_none() && watch.runs_until_cancelled() => {
             Some(match watch.keys.as_slice() {
                 [] => format!("watches {}", watch.bucket),
+                [all] if all == ">" => format!("watches {}", watch.bucket),
                 keys => format!("watches {}", keys.join(", ")),
             })
         }

@@ -22,8 +22,8 @@ use crate::world::bucket::{Bucket, BucketKind, Key, ObjectStore};
 
 use super::StageContext;
 
-/// The largest width of a row if one column is enough.
-const ONE_COLUMN: f64 = 640.0;
+/// The largest width of a row if one column is enough. It ends before the inspector begins.
+const ONE_COLUMN: f64 = 560.0;
 /// The space between two columns.
 const GUTTER: f64 = 20.0;
 /// The widths of the bar of a row that expires, and of the time beside it.
@@ -222,7 +222,15 @@ fn store(names: Names<'_>, stream: &Stream) -> Vec<Draft> {
                 (_, true) => "deleted".to_owned(),
                 (Some(to), _) => format!("→ {}", told::link(to)),
                 _ if object.is_broken() => "damaged".to_owned(),
-                _ => size(object.info.size),
+                _ => {
+                    let pairs =
+                        object.info.metadata.iter().map(|(name, value)| format!("{name}={value}"));
+                    let pairs = pairs.map(|pair| escaped(pair.as_bytes(), 40)).take(4);
+                    std::iter::once(size(object.info.size))
+                        .chain(pairs)
+                        .collect::<Vec<_>>()
+                        .join(" · ")
+                }
             },
             quiet: object.info.deleted,
             ..Draft::default()
@@ -324,7 +332,10 @@ fn place(
         }
     }
     let tone = if draft.quiet { Token::Muted } else { Token::Text };
-    let note = fit(&draft.note, style, right - x - 6.0);
+    // After the numbers of revisions, a bare number looks like one more.
+    let named = Some(format!("value {}", draft.note))
+        .filter(|named| draft.note.parse::<i64>().is_ok() && style.width(named) <= right - x - 6.0);
+    let note = named.unwrap_or_else(|| fit(&draft.note, style, right - x - 6.0));
     row.words.push(words(&note, slot, x + 5.0, Anchor::Start, tone));
     drawn.said.push_str(&format!("; {}: {}", draft.name, draft.note));
     if let Some(lost) = &draft.lost {
@@ -409,22 +420,20 @@ fn cell(
     }
 }
 
-/// Returns the switch between the two views, its upper right corner at a point.
-pub(super) fn switch(stream: &str, kind: BucketKind<'_>, plain: bool, end: Point) -> ViewSwitch {
-    let style = TextStyle::Small;
-    let half = |text: &str, right: f64, on: bool| {
+/// Returns the switch between the two views, its upper left corner at a point.
+pub(super) fn switch(stream: &str, kind: BucketKind<'_>, plain: bool, at: Point) -> ViewSwitch {
+    let (style, y) = (TextStyle::Small, at.y);
+    let half = |text: &str, x: f64, on: bool| {
         let w = style.width(text) + 10.0;
-        let (at, tone) = (
-            Point::new(right - w / 2.0, end.y + 12.0),
-            if on { Token::Text } else { Token::Muted },
-        );
+        let (at, tone) =
+            (Point::new(x + w / 2.0, y + 12.0), if on { Token::Text } else { Token::Muted });
         (
-            Rect::new(right - w, end.y, w, 16.0),
+            Rect::new(x, y, w, 16.0),
             Label { text: text.to_owned(), at, anchor: Anchor::Middle, style, tone },
         )
     };
-    let (right, second) = half("Stream", end.x, plain);
-    let (left, first) = half(kind.short(), right.x, !plain);
+    let (left, first) = half(kind.short(), at.x, !plain);
+    let (right, second) = half("Stream", left.right(), plain);
     let other = if plain { kind.word() } else { "plain stream" };
     ViewSwitch {
         rect: left.union(&right),

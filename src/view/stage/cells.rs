@@ -10,6 +10,7 @@ use crate::view::layout::labels::fit;
 use crate::view::model::{Anchor, Cell, CellKind, Label, Point, Rect, TextStyle};
 use crate::view::query::stream_content::{self, StoredMessage, Stream, is_tombstone, last_seq};
 use crate::world::StreamView;
+use crate::world::results::Duplicate;
 
 use super::stream_health::rivals;
 use super::{StageContext, flows};
@@ -140,6 +141,24 @@ fn deliveries(view: StageContext<'_>, owner: &StreamView<'_>) -> BTreeMap<u64, u
     most
 }
 
+/// Returns what is special about a stream's messages, for a line that has no cells: their duplicates, and the
+/// highest number of deliveries.
+pub(super) fn notes(view: StageContext<'_>, owner: &StreamView<'_>) -> Option<String> {
+    let copies: usize = duplicates(view, owner).map(|one| one.seqs.len().saturating_sub(1)).sum();
+    let same = (copies > 0).then(|| count(copies as u64, "duplicate"));
+    let again =
+        deliveries(view, owner).into_values().max().map(|times| format!("{times} deliveries"));
+    same.into_iter().chain(again).reduce(|same, again| format!("{same}, {again}"))
+}
+
+/// Returns the messages that a stream has stored twice.
+fn duplicates<'a>(
+    view: StageContext<'a>,
+    owner: &StreamView<'_>,
+) -> impl Iterator<Item = &'a Duplicate> {
+    view.duplicates.iter().filter(|one| one.cluster == owner.cluster && one.stream == *owner.name)
+}
+
 /// Returns what is special about a message, if anything is.
 fn note(
     view: StageContext<'_>,
@@ -147,11 +166,7 @@ fn note(
     seq: u64,
     deliveries: &BTreeMap<u64, u64>,
 ) -> Option<String> {
-    let own = view
-        .duplicates
-        .iter()
-        .filter(|one| one.cluster == owner.cluster && one.stream == *owner.name);
-    let mut copies = own.filter_map(|one| one.seqs.split_first());
+    let mut copies = duplicates(view, owner).filter_map(|one| one.seqs.split_first());
     let same =
         copies.find(|(_, later)| later.contains(&seq)).map(|(first, _)| format!("same as {first}"));
     let again = deliveries.get(&seq).map(|times| format!("{times} deliveries"));

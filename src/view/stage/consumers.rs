@@ -37,7 +37,8 @@ pub(super) fn draw(
         name: Arc::clone(consumer.name),
     };
     let selected = consumers.iter().position(|c| view.selected.is_focus(&entity(c)));
-    let counts = selected.unwrap_or(0);
+    let replaced: Vec<bool> = consumers.iter().map(|one| is_replaced(one, &consumers)).collect();
+    let counts = selected.or_else(|| replaced.iter().position(|replaced| !replaced)).unwrap_or(0);
     let mut marks: Vec<(ConsumerMark, [String; 2])> = Vec::new();
     for (n, consumer) in consumers.iter().enumerate() {
         let Some(best) = consumer.best() else { continue };
@@ -67,6 +68,9 @@ pub(super) fn draw(
         let name = watcher.or_else(|| feeds(consumer)).unwrap_or_else(|| consumer.name.to_string());
         let short = name.split_once(" in ").map_or(name.as_str(), |(short, _)| short);
         let texts = match takes(view, consumer) {
+            _ if replaced.get(n) == Some(&true) => {
+                ["no longer used".to_owned(), "unused".to_owned()]
+            }
             Some(takes) => [format!("{short}: {takes}"), takes],
             None => [words(&name, &mark, info.as_ref()), short.to_owned()],
         };
@@ -80,6 +84,19 @@ pub(super) fn draw(
         labels(placer, rect, group);
     }
     marks.into_iter().map(|(mark, _)| mark).collect()
+}
+
+/// Returns whether a mirror or source has created another consumer since this one, which waits to expire.
+fn is_replaced(one: &ConsumerView<'_>, all: &[ConsumerView<'_>]) -> bool {
+    let Some(served) = one.serves() else { return false };
+    let created = |view: &ConsumerView<'_>| view.best().map(|best| best.consumer.created());
+    let filters =
+        |view: &ConsumerView<'_>| view.config().map(|config| config.filters().collect::<String>());
+    all.iter().any(|other| {
+        other.serves().as_ref() == Some(&served)
+            && filters(other) == filters(one)
+            && created(other) > created(one)
+    })
 }
 
 /// Labels consumers that are at the same message: each has its own label or, if these do not all fit, one

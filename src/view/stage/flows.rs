@@ -251,16 +251,16 @@ pub(super) fn plate(
     None
 }
 
-/// Returns a badge with the state of a stream's flows, above its tape at the right.
+/// Returns a badge with the state of a stream's flows, above its tape at the right. The room there is taken
+/// up to `taken`.
 pub(super) fn badge(
     view: StageContext<'_>,
     stream: &StreamView<'_>,
     rect: Rect,
-    name: &Label,
-    right: f64,
+    taken: f64,
 ) -> Option<Pill> {
     let (words, tone) = status_texts(view, stream)?;
-    let (end, y, most) = (right, rect.y - 20.0, right - name.rect().right() - 10.0);
+    let (end, y, most) = (rect.right(), rect.y - 20.0, rect.right() - taken - 10.0);
     let sign = match tone {
         Token::Fault => "!",
         Token::Ack => "✓",

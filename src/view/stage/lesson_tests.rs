@@ -203,6 +203,50 @@ fn the_second_copy_of_a_message_names_the_first() {
 }
 
 #[test]
+fn a_folded_cluster_names_its_duplicates_and_deliveries() {
+    for (file, note) in [
+        ("demos/duplicate-after-a-timeout.md", "1 duplicate"),
+        ("demos/poison-task.md", "3 deliveries"),
+    ] {
+        let mut words = Vec::new();
+        play(file, |world| {
+            // Only one of several clusters can be folded.
+            let mut slots = Slots::new([3, 1]);
+            slots.fold(0, true);
+            let stage = build(world, &mut slots, hints(SIZES[0]), None, None, &[]);
+            let lines = stage.tapes.into_iter().flat_map(|tape| tape.line);
+            words.extend(lines.flat_map(|line| line.words).map(|word| word.text));
+        });
+        assert!(words.iter().any(|word| word == note), "{file}: {words:?}");
+    }
+}
+
+#[test]
+fn a_mirror_has_one_consumer_in_use_and_its_latency_stands_between_the_regions() {
+    let (mut unused, mut latencies) = (0, 0);
+    play("demos/region-goes-dark.md", |world| {
+        let stage = drawn(world, SIZES[0]);
+        let labels =
+            stage.tapes.iter().flat_map(|tape| &tape.consumers).flat_map(|mark| &mark.label);
+        assert!(labels.clone().filter(|label| label.text.starts_with("feeds")).count() <= 1);
+        unused += labels.filter(|label| label.text == "no longer used").count();
+        for pill in stage
+            .links
+            .iter()
+            .filter(|link| link.kind == LinkKind::Leaf)
+            .flat_map(|link| &link.pill)
+        {
+            assert!(
+                !stage.clusters.iter().any(|cluster| cluster.rect.contains(&pill.rect)),
+                "{pill:?}"
+            );
+            latencies += 1;
+        }
+    });
+    assert!(unused > 0 && latencies > 0, "{unused}, {latencies}");
+}
+
+#[test]
 fn a_transform_is_named_however_low_the_stage_is() {
     let mut named = [0, 0];
     play("lessons/18-collision-and-transform.md", |world| {

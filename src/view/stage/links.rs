@@ -245,7 +245,7 @@ pub(super) fn with_label(
             spec.filter(|_| unusual).map(|spec| link_properties(&spec))
         }
     });
-    line.pill = text.and_then(|text| pill(placer, &line, &text));
+    line.pill = text.and_then(|text| pill(view, placer, &line, &text));
     line.a11y = a11y::link(view.names, &line, spec);
     line
 }
@@ -261,12 +261,17 @@ pub(super) fn label_pointed(
         lines.iter_mut().filter(|line| line.pill.is_none() && (line.selected || line.highlighted))
     {
         let link = view.names.world().sim().link(line.ends[0], line.ends[1]);
-        line.pill = link.and_then(|link| pill(placer, line, &link_properties(&link.spec)));
+        line.pill = link.and_then(|link| pill(view, placer, line, &link_properties(&link.spec)));
     }
 }
 
 /// Returns a plate at a free place of a link.
-fn pill(placer: &mut LabelPlacer, line: &LinkLine, text: &str) -> Option<Pill> {
+fn pill(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    line: &LinkLine,
+    text: &str,
+) -> Option<Pill> {
     let fault = !matches!(line.state, LinkState::Ok);
     let tone = if fault { Token::Fault } else { Token::Text };
     // Not all in the middle, so that the pills of crossing links do not meet. The sign of a broken link is in
@@ -277,7 +282,19 @@ fn pill(placer: &mut LabelPlacer, line: &LinkLine, text: &str) -> Option<Pill> {
         (false, true) => [0.0, 0.0],
         (false, false) => [20.0, -20.0],
     };
-    let places = [0.5, 0.42, 0.58, 0.34, 0.66].into_iter();
+    // Inside a panel, the latency between two clusters would look like that of a route.
+    let is_outside = |t: &f64| {
+        let Point { x, y } = line.point(*t);
+        !view
+            .layout
+            .clusters
+            .iter()
+            .any(|cluster| cluster.panel.contains(&Rect::new(x, y, 0.0, 0.0)))
+    };
+    let is_between = line.kind == LinkKind::Leaf && line.bundled.is_empty() && !fault;
+    let steps = if is_between { 1..100 } else { 0..0 };
+    let gap: Vec<f64> = steps.map(|n| f64::from(n) / 100.0).filter(is_outside).collect();
+    let places = gap.get(gap.len() / 2).copied().into_iter().chain([0.5, 0.42, 0.58, 0.34, 0.66]);
     places
         .flat_map(|t| beside.map(|by| line.beside(t, by)))
         .find_map(|at| placer.plate_at(at, text, tone))

@@ -16,7 +16,7 @@ use crate::world::StreamView;
 use crate::world::bucket::{Bucket, BucketKind, ObjectStore};
 
 use super::fullness::Usage;
-use super::{StageContext, flows, tapes};
+use super::{StageContext, cells, flows, tapes};
 
 /// The width of a message's mark in a line, and the space between two.
 const MARK: f64 = 5.0;
@@ -128,8 +128,11 @@ pub(super) fn line(
     let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
     // What is wrong matters more than the number of messages; the longest text that fits says it.
     let mut texts = said.iter().filter(|_| wrong).cloned();
-    let (text, tone) = match texts.find(|text| style.width(text) < rect.w * 0.8) {
-        Some(text) => (text, tone),
+    let notes = cells::notes(view, stream);
+    let fault = texts.find(|text| style.width(text) < rect.w * 0.8).map(|text| (text, tone));
+    let noted = || Some((fit(notes.as_ref()?, style, rect.w - 10.0), Token::Text));
+    let (text, tone) = match fault.or_else(noted) {
+        Some(special) => special,
         None if is_mirror && contents.is_none() => (format!("mirror · {amount}"), Token::Muted),
         None => (amount, Token::Muted),
     };
@@ -174,6 +177,7 @@ pub(super) fn line(
     if let Some(said) = said.first().filter(|_| tape.leader.is_some()) {
         tape.a11y.push_str(&format!(", {said}"));
     }
+    tape.a11y.extend(notes.map(|notes| format!(", {notes}")));
     tape
 }
 

@@ -19,6 +19,11 @@ use super::fullness::Usage;
 use super::stream_health::{StreamHealth, stream_health};
 use super::{StageContext, cards, cells, consumers, flows, summary};
 
+/// The room above a tape that is always kept for the sign of a badge.
+const SIGN: f64 = 30.0;
+/// The space between two things above a tape.
+const APART: f64 = 8.0;
+
 /// Assigns places to streams, and returns them: cluster, name, place.
 pub(super) fn places(
     streams: &[StreamView<'_>],
@@ -96,8 +101,10 @@ fn found<'a>(
     let plain = view
         .plain
         .contains(&Entity::Stream { cluster: stream.cluster, name: Arc::clone(stream.name) });
-    let switch =
-        Some(cards::switch(stream.name, kind, plain, Point::new(rect.right(), rect.y - 19.0)));
+    // It follows the name, because the inspector may cover the other end.
+    let switch = |x: f64| cards::switch(stream.name, kind, plain, Point::new(x, rect.y - 19.0));
+    let last = rect.right() - SIGN - switch(0.0).rect.w;
+    let switch = Some(switch(last.min(rect.x + TextStyle::Mono.width(stream.name) + APART + 1.0)));
     if plain {
         return PlacedStream { switch, ..tape };
     }
@@ -113,30 +120,26 @@ impl PlacedStream<'_> {
         let (at, width) = if beside > 0.0 {
             (Point::new(rect.x - beside, rect.centre().y + 4.0), beside - 6.0)
         } else {
-            // The sign of a badge always has room.
-            let badge = if self.folded { 0.0 } else { 30.0 };
-            (Point::new(rect.x, rect.y - 6.0), self.right() - rect.x - badge)
+            let end = rect.right() - if self.folded { 0.0 } else { SIGN };
+            let end = self.switch.as_ref().map_or(end, |switch| switch.rect.x - APART);
+            (Point::new(rect.x, rect.y - 6.0), end - rect.x)
         };
         let text = fit_name(self.stream.name, TextStyle::Mono, width);
         Label { text, at, anchor: Anchor::Start, style: TextStyle::Mono, tone: Token::Text }
     }
-
-    /// Returns the right end of the room above the tape.
-    fn right(&self) -> f64 {
-        self.switch.as_ref().map_or(self.rect.right(), |switch| switch.rect.x - 8.0)
-    }
 }
 
 fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_>) -> Tape {
-    let (name, right) = (found.name(view), found.right());
+    let name = found.name(view);
     let PlacedStream { stream, rect, card, switch, .. } = found;
     let entity = Entity::Stream { cluster: stream.cluster, name: Arc::clone(stream.name) };
-    let badge = flows::badge(view, stream, rect, &name, right);
+    let taken = switch.as_ref().map_or_else(|| name.rect(), |switch| switch.rect).right();
+    let badge = flows::badge(view, stream, rect, taken);
     if let Some(badge) = &badge {
         placer.take(badge.rect);
     }
-    let right = badge.as_ref().map_or(right, |badge| badge.rect.x - 8.0);
-    let left = right - rect.x - name.rect().w - 14.0;
+    let right = badge.as_ref().map_or_else(|| rect.right(), |badge| badge.rect.x - APART);
+    let left = right - taken - 14.0;
     let usage = Usage::of(stream);
     // On a card, the rows need all the room: how full it is stands above it.
     let (fullness, inner) = match &usage {
@@ -151,10 +154,13 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
         _ => kind(config),
     };
     let StreamHealth { dark, lost, .. } = stream_health(view.names, stream, view.acked);
+    // What a bucket keeps, and for how long, stays in sight beside the inspector.
+    let (x, anchor) =
+        if switch.is_some() { (taken + APART, Anchor::Start) } else { (right, Anchor::End) };
     let kind = Label {
         text: fit(&stream.config().map_or_else(String::new, words), TextStyle::Small, left),
-        at: Point::new(right, rect.y - 6.0),
-        anchor: Anchor::End,
+        at: Point::new(x, rect.y - 6.0),
+        anchor,
         style: TextStyle::Small,
         tone: Token::Muted,
     };

@@ -108,16 +108,17 @@ fn a_key_keeps_its_row_when_others_come() {
         let stage = player.view_model().stage;
         let rows = &stage.tapes[0].card.as_ref().unwrap().rows;
         let name = rows.iter().map(|row| &row.words[0]).find(|name| name.text == key).unwrap();
-        // On the card, which grows with its keys.
-        (name.at.x, (name.at.y - stage.tapes[0].rect.y).round())
+        (name.at.x, name.at.y.round(), (name.at.y - stage.tapes[0].rect.y).round())
     };
     let before = row_of(&mut player, "db.port");
     publish(&mut player, "$KV.config.a.first.by.name", &[], "x");
     assert_eq!(row_of(&mut player, "db.port"), before);
     for n in 0..30 {
         publish(&mut player, &format!("$KV.config.many.{n:02}"), &[], "x");
+        let now = row_of(&mut player, "db.port");
+        // With more than ten keys the panel is full, and the whole card moves to get more room.
+        assert!(now == before || n >= 6 && (now.0, now.2) == (before.0, before.2), "{n}: {now:?}");
     }
-    assert_eq!(row_of(&mut player, "db.port"), before);
     let stage = player.view_model().stage;
     let card = stage.tapes[0].card.clone().unwrap();
     let more = card.more.unwrap().text;

@@ -46,6 +46,7 @@ impl Watcher {
     /// Returns a short text: "api watches db.*".
     pub fn text(&self, names: Names<'_>) -> String {
         let who = self.app.map(|app| format!("{} ", names.name(app)));
-        format!("{}{} {}", who.unwrap_or_default(), self.does, self.what)
+        let what = if self.what == ">" { "everything" } else { &self.what };
+        format!("{}{} {what}", who.unwrap_or_default(), self.does)
     }
 }
