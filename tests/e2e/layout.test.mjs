@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings, started } from "./support/browser.mjs";
 import { add, button, caption, drawn, fault, inspector } from "./support/page.mjs";
-import { openMenu, openTab, pause, rest, select, stageFor } from "./support/page.mjs";
+import { openTab, pause, rest, select, stageFor } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 const SIZES = [[1440, 900], [1280, 720], [700, 520], [390, 844]];
@@ -106,9 +106,7 @@ for (const [width, height] of SIZES.slice(1, 3)) {
 
 journey("the menu Faults restarts a server that it has killed", async (page) => {
   for (const action of ["Kill n1", "Restart n1"]) {
-    const menu = await openMenu(page, "Faults");
-    await menu.getByLabel("Break one thing").selectOption("us-east/n1");
-    await button(menu, action).click();
+    await fault(page, action, "us-east/n1");
     await rest(page);
   }
   assert.equal(await page.locator(".fault-list__count").count(), 0);

@@ -66,14 +66,16 @@ pub(crate) fn SidePanel() -> impl IntoView {
         };
         request_animation_frame(move || request_animation_frame(look));
     });
-    // In a narrow window, the panel covers a lesson's text. It closes when the lesson has more to say.
-    let covers_text =
-        move || screen.is_narrow() && player.model.with_untracked(|model| model.lesson.is_some());
+    let in_lesson = move || player.model.with_untracked(|model| model.lesson.is_some());
+    // A lesson is about what an action does to the stage, which the panel would hide.
     let on_click = move |event: web_sys::MouseEvent| {
-        if covers_text() && closest(&event, ".insp__actions, .insp__faults").is_some() {
+        if in_lesson() && closest(&event, ".insp__actions button, .insp__faults button").is_some() {
             player.select(None);
+            focus_stage();
         }
     };
+    // In a narrow window, the panel covers a lesson's text. It closes when the lesson has more to say.
+    let covers_text = move || screen.is_narrow() && in_lesson();
     let playing = Memo::new(move |_| player.model.read().playback.playing);
     Effect::new(move |_| {
         if playing.get() && covers_text() && player.selection().is_some() {
@@ -84,6 +86,7 @@ pub(crate) fn SidePanel() -> impl IntoView {
         player.select(None);
         focus_stage();
     };
+    let free = move || place.get().width.map_or_else(|| "100%".to_owned(), |w| format!("{w}px"));
     let inspector = move || {
         view! {
             <aside class="inspector" aria-label="Inspector" on:click=on_click>
@@ -101,7 +104,7 @@ pub(crate) fn SidePanel() -> impl IntoView {
             class:top=move || place.get().top
             style=("--room", move || format!("{}px", place.get().room))
             style=("--below", move || format!("{}px", place.get().below))
-            style=("--free", move || place.get().width.map_or_else(|| "100%".to_owned(), |w| format!("{w}px")))
+            style=("--free", free)
         >
             {move || is_shown.get().then(inspector)}
             <ActionForm/>
