@@ -52,8 +52,6 @@ pub enum Symbol {
     HollowTriangle,
     /// A ring.
     Ring,
-    /// A square.
-    Square,
     /// A small dot.
     Dot,
     /// A cross.

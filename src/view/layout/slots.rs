@@ -88,11 +88,6 @@ impl Slots {
         }
     }
 
-    /// Returns whether a cluster was drawn as a summary last.
-    pub fn is_folded(&self, cluster: usize) -> bool {
-        self.clusters.get(cluster).is_some_and(|cluster| cluster.drawn_folded)
-    }
-
     /// Remembers which clusters are drawn as summaries.
     pub fn record_folds(&mut self, layout: &super::Layout) {
         for (cluster, drawn) in self.clusters.iter_mut().zip(&layout.clusters) {

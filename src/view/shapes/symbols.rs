@@ -24,10 +24,6 @@ pub fn symbol_path(symbol: Symbol, r: f64) -> (String, bool) {
             let r = px(r);
             (format!("M-{r}-{r}L{r} {r}M{r}-{r}L-{r} {r}"), false)
         }
-        Symbol::Square => {
-            let (half, whole) = (p(0.9), p(1.8));
-            (format!("M-{half}-{half}h{whole}v{whole}h-{whole}z"), true)
-        }
         Symbol::Triangle | Symbol::HollowTriangle => {
             let (tip, back, r) = (p(1.2), p(0.9), px(r));
             (format!("M{tip} 0L-{back}-{r}L-{back} {r}z"), symbol == Symbol::Triangle)
