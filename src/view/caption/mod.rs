@@ -119,7 +119,8 @@ pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
         matches!(client.activity(), Some(Preparing { .. } | Publishing { .. } | Working { .. }))
     };
     let (first, last) = match names.world().clients().any(|(_, _, client)| works(client)) {
-        true => ("The apps are at work: ", ". Press Play and follow a message."),
+        true if invites => ("The apps are ready: ", ". Time stands still until you start them."),
+        true => ("The apps are at work: ", ""),
         false => (
             "Everything is at rest: ",
             match BucketKind::of_name(stream.name) {

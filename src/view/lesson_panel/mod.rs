@@ -39,7 +39,7 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
         code: Vec::new(),
         next,
         is_free,
-        has_changed_world: false,
+        changed_world: None,
         has_tried: false,
         miss: None,
         panels: needed(&lesson.panels(here), lesson.requested_panels(here)),

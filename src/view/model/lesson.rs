@@ -33,8 +33,8 @@ pub struct LessonView {
     pub next: NextStep,
     /// True if the learner has left the lesson to try something out.
     pub is_free: bool,
-    /// True if the lesson has just switched to its own cluster.
-    pub has_changed_world: bool,
+    /// If the lesson has just switched to its own cluster: a note that says so, and why.
+    pub changed_world: Option<String>,
     /// True if the learner has acted since the open task appeared.
     pub has_tried: bool,
     /// The reason why that has not reached the goal, if one is known.

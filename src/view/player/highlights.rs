@@ -48,8 +48,8 @@ pub(crate) struct Timing {
     first_ms: f64,
     /// The longest reading time for all moments together, in milliseconds. Each gets a second in any case.
     most_ms: f64,
-    /// True if a worker's work is shown slowly.
-    shows_work: bool,
+    /// True if a worker's work is shown slowly, and what went wrong gets all its reading time.
+    is_unhurried: bool,
     /// True if the last moment needs its reading time too, because something else follows at once.
     lingers: bool,
 }
@@ -57,9 +57,9 @@ pub(crate) struct Timing {
 impl Timing {
     /// The timing while a lesson's reader waits for the text that follows.
     pub(super) const LESSON: Self =
-        Self { first_ms: 0.0, most_ms: 4_300.0, shows_work: false, lingers: false };
+        Self { first_ms: 0.0, most_ms: 4_300.0, is_unhurried: false, lingers: false };
     /// The timing while the user can act at any moment.
-    pub(super) const FREE: Self = Self { most_ms: 7_000.0, shows_work: true, ..Self::LESSON };
+    pub(super) const FREE: Self = Self { most_ms: 7_000.0, is_unhurried: true, ..Self::LESSON };
 
     /// Returns the same after a caption that still needs this many milliseconds.
     pub(super) const fn after(self, first_ms: f64) -> Self {
@@ -119,9 +119,10 @@ impl Highlights {
         for (n, moment) in moments.iter().enumerate() {
             new.lead_to(moment, if moment.story.is_some() { read_ms } else { 0.0 });
             if let Some(story) = &moment.story {
+                let share = if timing.is_unhurried && story.caption.fault { 1.0 } else { share };
                 read_ms = new.last().ms + READ_MS.0 + (reading_ms(story) - READ_MS.0) * share;
             }
-            if let Some(until) = moment.works_until.filter(|_| timing.shows_work) {
+            if let Some(until) = moment.works_until.filter(|_| timing.is_unhurried) {
                 let next = moments.get(n + 1).map_or(to.at, |next| next.leaves);
                 new.work_ms = new.work_ms.or(Some(new.last().ms));
                 new.add(WORK_MS, Time(until.0.saturating_sub(1)).min(next), false);

@@ -21,8 +21,10 @@ use super::under_way::{Due, SOON, is_obstructed, is_spreading, under_way};
 
 /// The most engine steps per tick.
 const SLICE: u32 = 1_500;
-/// The number of steps after which the user sees that it takes a while.
-const FELT: u32 = 20 * SLICE;
+/// The screen time after which its progress is shown, in milliseconds: after an action …
+const FELT_MS: f64 = 200.0;
+/// … and while the user only watches.
+const FELT_WATCHING_MS: f64 = 1_000.0;
 /// The longest time a lesson is run until it waits for the user.
 const LESSON_LIMIT: Span = Span::secs(600);
 /// The longest time an awaited command is run at once.
@@ -66,6 +68,8 @@ pub(super) struct Lookahead {
     /// The length of the lesson's log before the action.
     log_len: usize,
     steps: u32,
+    /// The screen time that it has taken so far, in milliseconds.
+    waited_ms: f64,
     /// True if applications run by themselves.
     busy: bool,
     /// True if the action is a call: then all of its effects follow each other without a break.
@@ -112,6 +116,7 @@ impl Lookahead {
             from,
             log_len,
             steps: 0,
+            waited_ms: 0.0,
             busy,
             is_call,
             horizon: from.at + horizon,
@@ -136,9 +141,17 @@ impl Lookahead {
 
     /// Returns how far it has come with this world, if it takes a while.
     pub(super) fn progress(&self, world: &World) -> Option<Busy> {
-        let whole = self.limit.since(self.from.at).0.max(1) as f64;
-        let done = Some((world.now().since(self.from.at).0 as f64 / whole).min(1.0));
-        (self.steps > FELT).then(|| Busy { what: "Letting the time pass".to_owned(), done })
+        let whole = self.horizon.since(self.from.at).0.max(1) as f64;
+        // Beyond the horizon, the end is unknown.
+        let done =
+            Some(world.now().since(self.from.at).0 as f64 / whole).filter(|done| *done <= 1.0);
+        let felt_ms = if self.until == Until::Next { FELT_WATCHING_MS } else { FELT_MS };
+        (self.waited_ms >= felt_ms).then(|| Busy { what: "Letting the time pass".to_owned(), done })
+    }
+
+    /// Counts screen time in which the user has waited for it.
+    pub(super) fn pass_screen_time(&mut self, ms: f64) {
+        self.waited_ms += ms;
     }
 
     /// Runs one slice. Returns true if it has come to where it stops.

@@ -101,6 +101,10 @@ impl Player {
         if command == PlayerCommand::Cancel {
             self.restore = None;
             self.playback.set_talk(false);
+            // A lesson cannot stop halfway.
+            if !self.playback.is_in_lesson() {
+                self.abandon_lookahead();
+            }
         }
         let was_showing = self.is_showing();
         if command.ends_stepping() {
@@ -174,6 +178,9 @@ impl Player {
     pub fn tick(&mut self, screen_ms: f64) -> bool {
         let ms = if screen_ms.is_finite() { screen_ms.clamp(0.0, LONGEST_TICK_MS) } else { 0.0 };
         self.playback.pass_screen_time(ms);
+        if let Some((lookahead, _)) = &mut self.lookahead {
+            lookahead.pass_screen_time(ms);
+        }
         match self.playback.mode() {
             Mode::Paused if self.playback.keeps_playing() => self.keep_playing(),
             Mode::Paused => self.continue_restore(),

@@ -4,6 +4,7 @@
 use crate::lesson::WaitReason;
 use crate::view::Pace;
 use crate::view::events::routine::is_busy;
+use crate::view::model::ViewModel;
 
 use super::Player;
 use super::command::LessonCommand;
@@ -111,12 +112,25 @@ impl Player {
             return action(self);
         }
         self.playback.start_recording();
-        let frozen = Box::new(self.view_model());
+        // A lesson shows nothing of its next part before the highlights.
+        let before = self.playback.is_in_lesson().then(|| self.view_model());
         let log_len = self.playback.lesson().log_len();
         action(self);
+        let frozen = Box::new(before.unwrap_or_else(|| self.picture_of_action()));
         // It begins after the action: that stays, even if another one interrupts the highlights.
         self.lookahead = Some((Lookahead::new(until, &self.playback, log_len), frozen));
         self.continue_lookahead();
+    }
+
+    /// Returns the picture of the action that was just recorded: the user sees it while its effects are run.
+    fn picture_of_action(&mut self) -> ViewModel {
+        let mut model = self.view_model();
+        let moments = self.playback.recorded().iter();
+        let told = moments.rev().max_by_key(|moment| moment.weight());
+        if let Some(story) = told.and_then(|moment| moment.story.as_ref()) {
+            model.caption = story.caption.clone();
+        }
+        model
     }
 
     /// Looks ahead for one slice; at the end, shows the highlights from their beginning.

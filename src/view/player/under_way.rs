@@ -1,7 +1,8 @@
 //! What is still under way in a world. An action runs until nothing of that will end soon, and the page
 //! names the rest.
 
-use crate::client::{Activity, OpRecord, Program};
+use crate::client::behaviour::Job;
+use crate::client::{Activity, Behaviour, OpRecord, Program};
 use crate::kernel::{EventKind, ProcState, Span, Time};
 use crate::nats::api::AckPolicy;
 use crate::view::base::format::{count, list, time_left};
@@ -203,6 +204,7 @@ impl Found<'_> {
         let first = first.filter_map(|one| Some((Revision::of(one).expires(config)?.0, one)));
         let Some((at, message)) = first.min_by_key(|(at, _)| *at) else { return };
         let what = match SubjectKind::of(&message.subject) {
+            Some(SubjectKind::Key { bucket, key }) if is_counted(self.world, bucket, key) => return,
             Some(SubjectKind::Key { key, .. }) => format!("the key {key}"),
             _ => format!("message {} of {}", message.seq, called(stream.name)),
         };
@@ -259,7 +261,8 @@ impl Found<'_> {
         };
         let what = format!("message {} of {}", first.sseq, called(consumer.stream));
         let Some(at) = first.deadline.filter(|_| !first.queued) else {
-            let what = format!("The consumer {name} has no one to take {what} again");
+            let what =
+                format!("The consumer {name} delivers {what} again when a worker asks for more");
             return self.all.extend(first.queued.then_some(UnderWay { due: Due::Blocked, what }));
         };
         // The ack wait must not pass while the user decides on an answer.
@@ -290,6 +293,15 @@ impl Found<'_> {
             }
         }
     }
+}
+
+/// Returns whether a running counter keeps writing a key.
+fn is_counted(world: &World, bucket: &str, key: &str) -> bool {
+    let mut programs = busy_apps(world).filter_map(|app| world.client(app)?.program());
+    programs.any(|program| match &**program.behaviour() {
+        Behaviour::Kv(app) => app.job == Job::Counter && app.bucket == bucket && app.key == key,
+        _ => false,
+    })
 }
 
 /// Returns the name of a stream; that of its bucket or object store, if it is one.

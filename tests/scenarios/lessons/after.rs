@@ -62,8 +62,8 @@ fn a_question_is_asked_in_a_world_where_its_choices_fit() {
         learner.finish();
         panel
     };
-    assert!(!question(&["kill web-2"]).has_changed_world);
-    assert!(question(&["kill web-1", "kill web-2"]).has_changed_world);
+    assert_eq!(question(&["kill web-2"]).changed_world, None);
+    assert!(question(&["kill web-1", "kill web-2"]).changed_world.is_some());
 }
 
 #[test]

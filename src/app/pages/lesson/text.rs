@@ -44,7 +44,7 @@ pub(super) fn Text(
         (0..count.get()).map(move |n| (step, n))
     };
     let here = Memo::new(move |_| lesson.get()?.here);
-    let changed = Memo::new(move |_| lesson.get().is_some_and(|view| view.has_changed_world));
+    let changed = Memo::new(move |_| lesson.get().and_then(|view| view.changed_world.clone()));
     let trouble = Memo::new(move |_| {
         lesson.get().filter(|_| author).map(|view| view.trouble.clone()).unwrap_or_default()
     });
@@ -64,7 +64,7 @@ pub(super) fn Text(
     view! {
         <section class="text" aria-label="Lesson">
             // Above the column, so that it is in view wherever the reader is.
-            {move || changed.get().then(|| changed_world(player))}
+            {move || changed.get().map(|why| changed_world(player, why))}
             <div class="read" class:still=player.reduced_motion node_ref=column on:scroll=move |_| look() data-testid="beat" tabindex="0" role="region" aria-label="This step">
                 {move || {
                     let waiting = heading.with(Option::is_none);
@@ -96,11 +96,11 @@ pub(super) fn Text(
 }
 
 /// Returns the note that the lesson has switched to its own cluster.
-fn changed_world(player: PlayerHandle) -> impl IntoView {
+fn changed_world(player: PlayerHandle, why: String) -> impl IntoView {
     let back = move |_| player.dispatch(PlayerCommand::Undo);
     view! {
         <p class="own-cluster" role="status" data-testid="changed">
-            "Your changes don't fit this step, so the lesson goes on without them. "
+            {why}" "
             <button type="button" class="word" on:click=back>"Bring them back"</button>
         </p>
     }

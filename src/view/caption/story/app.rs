@@ -1,6 +1,7 @@
 //! Stories about the notes of applications: their calls, their work, and the meaning for them.
 
-use crate::client::{Answer, Call, Delivery, KvAppEvent, Note, Task, kv, object};
+use crate::client::behaviour::Job;
+use crate::client::{Answer, Behaviour, Call, Delivery, KvAppEvent, Note, Task, kv, object};
 use crate::console::TRACES;
 use crate::kernel::{CloseReason, EventKind, Span};
 use crate::nats::Message;
@@ -47,7 +48,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         // A refused connection is no story: the client tries one server after the other.
         Note::Disconnected { why, .. } if *why == CloseReason::Refused.describe() => None,
         Note::Disconnected { server, .. } if is_app(cx) => {
-            warning(50, "disconnected|{} loses its connection to {}", &[me, Word::Who(*server)])
+            warning(43, "disconnected|{} loses its connection to {}", &[me, Word::Who(*server)])
         }
         Note::Connected { server } if is_app(cx) => {
             let last = cx.earlier(|event| {
@@ -57,7 +58,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             else {
                 return None;
             };
-            template(52, "connected|{} is connected to {} now", &[me, Word::Who(*server)])
+            template(44, "connected|{} is connected to {} now", &[me, Word::Who(*server)])
         }
         Note::KvAppEvent { event, text } => turns(cx, *event, text),
         Note::WorkStarted { task, .. } => {
@@ -89,7 +90,16 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             let text = "{} crashes|{} crashes while it works on {}";
             warning(93, text, &[me, Word::Task(tasks.first()?)])
         }
-        Note::BehaviourChanged { .. } => template(56, "{} changes", &[]),
+        Note::BehaviourChanged { .. } => {
+            match cx.names().world().client(by)?.program().map(|program| &**program.behaviour()) {
+                Some(Behaviour::Kv(app)) if app.job == Job::Counter && app.running && !app.safe => {
+                    let text = "{} changes|{} writes without a check. It loses an update if another app writes \
+                            while it thinks";
+                    template(56, text, &[me])
+                }
+                _ => template(56, "{} changes", &[]),
+            }
+        }
         _ => None,
     }
 }
@@ -216,8 +226,13 @@ fn begins(call: &Call) -> Option<Template<'_>> {
             }
         }
         Call::Kv(op) if op.act == kv::OpKind::Watch => {
-            let keys = op.keys.first().unwrap_or(&op.bucket);
-            template(44, "{} watches|{} watches {}", &[me, Word::Code(keys)])
+            let bucket = Word::Code(&op.bucket);
+            match op.keys.first().filter(|keys| *keys != ">") {
+                Some(keys) => {
+                    template(44, "{} watches|{} watches {} in {}", &[me, Word::Code(keys), bucket])
+                }
+                None => template(44, "{} watches|{} watches every key of {}", &[me, bucket]),
+            }
         }
         Call::Kv(op) => KeyChange::of(op).begins(),
         _ => None,

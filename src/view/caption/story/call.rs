@@ -3,6 +3,7 @@
 use crate::client::kv::OpKind;
 use crate::client::{Call, Client, Note, OpId, OpRecord, Outcome};
 use crate::kernel::{EventKind, ProcId, Time};
+use crate::view::events::kinds::went_wrong;
 use crate::view::query::causes::causes;
 use crate::world;
 
@@ -38,6 +39,16 @@ impl<'a> AppCall<'a> {
     pub(super) fn outermost(self) -> Self {
         let part_of = self.op.part_of.and_then(|id| Some((id, self.client.op(id)?)));
         part_of.map_or(self, |(id, op)| Self { id, op, ..self }.outermost())
+    }
+
+    /// Returns whether it is an application's own publish, and the one before it has failed.
+    pub(super) fn follows_failure(self) -> bool {
+        let mut earlier = self.client.ops().rev().skip_while(|(id, _)| *id >= self.id);
+        self.op.own
+            && earlier.next().is_some_and(|(_, before)| {
+                matches!(*before.call, Call::JsPublish { .. })
+                    && before.outcome.as_deref().is_some_and(went_wrong)
+            })
     }
 
     /// Returns whether an application only repeats its last write to its bucket, with the same result: it

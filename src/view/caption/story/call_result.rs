@@ -1,6 +1,6 @@
 //! Stories about the results of calls.
 
-use crate::client::{self, Call, OpRecord, Outcome, kv, object};
+use crate::client::{self, Call, Outcome, kv, object};
 use crate::console::TRACES;
 use crate::kernel::{EventKind, Time};
 use crate::nats::Message;
@@ -17,7 +17,7 @@ use super::app::is_app;
 use super::call::AppCall;
 use super::key_change::KeyChange;
 use super::words::Word;
-use super::{Context, Template, template, unanswered, warning};
+use super::{Context, Template, duplicate, lost, template, unanswered, warning};
 
 pub(super) fn ended<'a>(
     cx: &Context<'a>,
@@ -25,6 +25,9 @@ pub(super) fn ended<'a>(
     outcome: &'a Outcome,
 ) -> Option<Template<'a>> {
     let (me, op) = (Word::Me, app_call.op);
+    if let Some(story) = lost::update(cx, app_call) {
+        return Some(story);
+    }
     if app_call.is_routine(cx, None) {
         return match (outcome, &*op.call) {
             (Outcome::Kv(Ok(_)), Call::Kv(call)) => KeyChange::of(call).repeated(),
@@ -41,7 +44,7 @@ pub(super) fn ended<'a>(
         return Some(template);
     }
     match (outcome, &*op.call) {
-        (Outcome::Acked { acks, .. }, _) if is_whole => acked(cx, op, subject, acks),
+        (Outcome::Acked { acks, .. }, _) if is_whole => acked(cx, app_call, subject, acks),
         // A 404 is no error here: the missing thing is about to be created.
         (Outcome::Replies(replies), _) if is_whole && refusal(replies)? != 404 => {
             warning(88, "error|{} gets an error: {}", &[me, Word::Refusal(replies.last()?)])
@@ -136,10 +139,11 @@ fn has_server_noted(cx: &Context<'_>, since: Time, is: impl Fn(&server::Note) ->
 /// Returns the story of a publish that the stream has acknowledged or rejected.
 fn acked<'a>(
     cx: &Context<'a>,
-    op: &'a OpRecord,
+    app_call: AppCall<'a>,
     subject: &'a str,
     acks: &'a [Message],
 ) -> Option<Template<'a>> {
+    let op = app_call.op;
     let (me, last, what) = (Word::Me, acks.last()?, Word::The(subject));
     // Of several, one error matters more than all acks.
     if let Some(refused) = acks.iter().find(|ack| is_error(ack)) {
@@ -149,6 +153,9 @@ fn acked<'a>(
     let ack = serde_json::from_slice::<PubAck>(&last.payload).ok()?;
     if ack.duplicate {
         return template(88, "duplicate|{} gets the ack: the stream had {} already", &[me, what]);
+    }
+    if let Some(story) = duplicate::acked(cx, subject, &ack) {
+        return Some(story);
     }
     if let Call::JsPublish { message, .. } = &*op.call
         && let Some(change) = KeyChange::of_draft(message)
@@ -168,6 +175,9 @@ fn acked<'a>(
         // The effect on other messages matters more than the ack.
         _ if told(Some(Removal::Limit)) => None,
         _ if told(None) => template(86, "ack|{} gets the ack all the same", &[me]),
+        1 if app_call.follows_failure() => {
+            template(89, "works again|{} gets an ack: publishing works again", &[me])
+        }
         1 => template(82, "ack|{} gets the ack. {} is safe", &[me, what]),
         2 => template(82, "acks|{} gets both acks. {}s are safe", &[me, what]),
         n => template(82, "acks|{} gets all {} acks. {}s are safe", &[me, Word::Spelled(n), what]),

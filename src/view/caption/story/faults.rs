@@ -7,7 +7,7 @@ use crate::world::{self, NodeInput};
 
 use super::call::has_restarted;
 use super::words::Word;
-use super::{Context, Template, template, warning};
+use super::{Context, Template, app_start, template, warning};
 
 pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     let (me, place) = (Word::Me, cx.event.place);
@@ -36,7 +36,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             _ if cx.earlier(|event| event.place == place).is_some() => {
                 template(58, "{} starts|{} starts again", &[me])
             }
-            _ => template(58, "{} starts|{} starts", &[me]),
+            _ => app_start::introduce(cx).or_else(|| template(58, "{} starts|{} starts", &[me])),
         },
         EventKind::Removed => template(60, "{} leaves|{} leaves", &[me]),
         EventKind::Paused => {

@@ -8,12 +8,16 @@
 //! alone has no story, and a repeated action of an application is told once.
 
 mod app;
+mod app_start;
 mod call;
 mod call_result;
 mod consumer;
+mod duplicate;
+mod election;
 mod faults;
 mod in_flight;
 mod key_change;
+mod lost;
 mod nouns;
 mod server;
 #[cfg(test)]

@@ -2,24 +2,24 @@
 
 use std::sync::Arc;
 
-use crate::client::kv::Operation;
+use crate::client::kv::{OpKind, Operation};
 use crate::client::object::ObjectInfo;
 use crate::client::{Call, Dialect};
 use crate::jetstream::raft;
 use crate::kernel::EventKind;
 use crate::nats::api::Retention;
 use crate::server::{Frame, Note, Removal, RouteOp};
-use crate::view::caption::note::has_resigned;
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content::newest;
 use crate::world::StreamView;
 use crate::world::bucket::{BucketKind, Revision, SubjectKind};
 
 use super::call::{AppCall, is_routine};
+use super::election::{elects, stream_of};
 use super::nouns::noun;
 use super::unanswered::written;
 use super::words::Word;
-use super::{Context, Template, consumer, template, unanswered, warning};
+use super::{Context, Template, consumer, duplicate, template, unanswered, warning};
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
     let me = Word::Me;
@@ -113,55 +113,6 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
     }
 }
 
-/// Returns the story of an election, or of lost leadership.
-fn elects<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
-    let words = [Word::Me, Word::Plain(cx.cluster(), stream_of(cx, note.group()?)?)];
-    let [me, stream] = words;
-    match note {
-        Note::Campaigned { term: 1, .. } => {
-            template(30, "{} asks for votes|{} needs a leader, so {} asks for votes", &[stream, me])
-        }
-        Note::Campaigned { group, .. } if has_resigned(cx.names(), cx.event, group) => template(
-            40,
-            "{} asks for votes|{} needs a new leader, so {} asks for votes",
-            &[stream, me],
-        ),
-        Note::Campaigned { .. } => {
-            let text = "{} asks for votes|{} has not heard from the leader, so it asks for votes";
-            template(40, text, &words)
-        }
-        Note::Voted { candidate, .. } => {
-            template(24, "{} votes|{} votes for {}", &[me, Word::Who(*candidate)])
-        }
-        Note::Elected { term: 1, .. } => {
-            template(80, "{} leads|{} is ready. Its leader is {}", &[stream, me])
-        }
-        Note::Elected { .. } => match unanswered::unanswered(cx) {
-            None => template(90, "{} leads|{} leads {} now", &words),
-            Some((message, by, has_given_up)) => {
-                let words = [me, stream, Word::The(&message.subject), Word::Who(by)];
-                match has_given_up {
-                    true => {
-                        let text =
-                            "{} leads|{} leads {} now. {} is stored, although {} never got an ack";
-                        template(90, text, &words)
-                    }
-                    false => {
-                        let text = "{} leads|{} leads {} now. {} is stored, although {} still waits for \
-                                    the ack";
-                        template(90, text, &words)
-                    }
-                }
-            }
-        },
-        Note::LostLeadership { .. } => warning(74, "{} steps down|{} no longer leads {}", &words),
-        _ => {
-            let text = "no majority|{} cannot reach a majority, so {} takes nothing new";
-            warning(88, text, &words)
-        }
-    }
-}
-
 /// Returns the story of a stored message.
 fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Template<'a>> {
     let message = cx.message(stream, seq)?;
@@ -203,19 +154,22 @@ fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Tem
             match ObjectInfo::read(&message.payload, Dialect::Python).is_ok_and(|it| it.deleted) {
                 true => template(84, "deleted|{} is deleted", &[object]),
                 false => {
-                    let text = "complete|The description is stored as well, so {} is complete";
+                    let text = "complete|The message that describes {} is stored as well, so the object is complete";
                     template(84, text, &[object])
                 }
             }
         }
         None => {
+            if let Some(story) = duplicate::stored(cx, stream, &message.subject, seq) {
+                return Some(story);
+            }
             let what = Word::The(&message.subject);
             if copies == 1 {
                 return template(68, "stored|{} stores {} as message {}", &[of, what, revision]);
             }
             let text = "stored|{} of {} servers have {}, so it is stored: message {} of {}";
             let stored = || template(by_majority, text, &[most, all, what, revision, of]);
-            unanswered::stored_after_all(cx, message).or_else(stored)
+            unanswered::stored_after_all(cx, of, message).or_else(stored)
         }
     }
 }
@@ -262,6 +216,17 @@ fn has_newer(bucket: &StreamView<'_>, key: &str, revision: u64) -> bool {
     last.is_some_and(|last| last.seq > revision)
 }
 
+/// Returns whether a person watches the bucket of this stream.
+fn is_watched(cx: &Context<'_>, stream: &str) -> bool {
+    let bucket = BucketKind::of_name(stream).map_or(stream, BucketKind::name);
+    let mut ops = cx.names().world().clients().flat_map(|(.., client)| client.ops());
+    ops.any(|(_, op)| {
+        let watches =
+            matches!(&*op.call, Call::Kv(call) if call.act == OpKind::Watch && call.bucket == bucket);
+        watches && !op.own && op.outcome.is_none()
+    })
+}
+
 fn removed<'a>(
     cx: &Context<'a>,
     stream: &'a Arc<str>,
@@ -289,14 +254,18 @@ fn removed<'a>(
             if count == 1 && known.is_some_and(|key| has_newer(&view, key, seq)) {
                 return None;
             }
+            let expires = match config.delete_marker_ttl().is_none() && is_watched(cx, stream) {
+                true => {
+                    "expired|No one has written {} for {}, so it expires. The watch is not told: this \
+                     bucket stores no marker for that"
+                }
+                false => "expired|No one has written {} for {}, so it expires",
+            };
             let Some(old) = cx.message(stream, seq).map(Revision::of) else {
                 // It had only this replica.
                 let key = known.map_or(Word::Said("a key"), Word::Name);
                 return match config.max_age() {
-                    Some(ttl) if count == 1 => {
-                        let text = "expired|No one has written {} for {}, so it expires";
-                        template(86, text, &[key, Word::Wait(ttl)])
-                    }
+                    Some(ttl) if count == 1 => template(86, expires, &[key, Word::Wait(ttl)]),
                     _ if count == 1 => template(86, "expired|{} expires", &[key]),
                     _ => template(
                         86,
@@ -307,9 +276,7 @@ fn removed<'a>(
             };
             let words = [key, Word::Wait(old.expires(config)?.1)];
             match old.operation {
-                Operation::Put => {
-                    template(86, "expired|No one has written {} for {}, so it expires", &words)
-                }
+                Operation::Put => template(86, expires, &words),
                 _ => template(64, "marker removed|The marker of {} is removed after {}", &words),
             }
         }
@@ -387,16 +354,6 @@ fn arrived<'a>(cx: &Context<'a>) -> Option<(&'a str, bool)> {
         let raft::Message::Append { entries, commit, .. } = &raft.message else { return None };
         Some((subject, entries.last()?.index <= *commit))
     })
-}
-
-/// Returns the stream of a Raft group.
-fn stream_of<'a>(cx: &Context<'a>, group: &str) -> Option<&'a Arc<str>> {
-    let cluster = cx.cluster();
-    let streams = cx.names().world().streams();
-    let found = streams
-        .iter()
-        .find(|view| view.cluster == cluster && view.group.is_some_and(|of| **of == *group));
-    Some(found?.name)
 }
 
 /// Returns whether this happened at the leader of a stream: the same event at a follower is no news.

@@ -148,10 +148,11 @@ fn the_last_word_on_an_order_without_an_ack_is_that_it_is_stored() {
     let sentences = [
         "n2 crashes. ORDERS has no leader now.",
         "checkout gives up after five seconds, and cannot tell whether the order was stored.",
-        "The order is stored, although checkout never got an ack.",
     ];
     in_order(&told, &sentences);
-    assert_eq!(told[0].1.last().unwrap().1.caption.text(), sentences[2]);
+    let last = told[0].1.last().unwrap().1.caption.text();
+    let end = "leads ORDERS now. The order is stored, although checkout never got an ack.";
+    assert!(last.ends_with(end), "{last}");
 }
 
 #[test]

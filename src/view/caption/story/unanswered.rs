@@ -51,17 +51,34 @@ pub(super) fn unanswered<'a>(cx: &Context<'a>) -> Option<(&'a Arc<StoredMessage>
     })
 }
 
+/// Returns whether a stored message is the last one that a client has published.
+pub(super) fn is_latest(cx: &Context<'_>, by: ProcId, stored: &StoredMessage) -> bool {
+    let mut ops = cx.names().world().client(by).into_iter().flat_map(|client| client.ops().rev());
+    let latest = ops.find(|(_, op)| matches!(*op.call, Call::JsPublish { .. }));
+    latest.is_some_and(|(_, op)| is(op, stored))
+}
+
 /// Returns the story of a message that is stored although its sender has given up.
 pub(super) fn stored_after_all<'a>(
     cx: &Context<'a>,
+    stream: Word<'a>,
     message: &StoredMessage,
 ) -> Option<Template<'a>> {
     let (found, by, has_given_up) = unanswered(cx)?;
     if !has_given_up || found.seq != message.seq || found.subject != message.subject {
         return None;
     }
-    let words = [Word::The(&found.subject), Word::Who(by)];
-    template(97, "stored after all|{} is stored, although {} never got an ack", &words)
+    let what = match is_latest(cx, by, found) {
+        true => Word::The(&found.subject),
+        false => Word::Item(&found.subject, found.seq),
+    };
+    // A new leader stores what the old one left, in the step of its election.
+    if cx.step.server_note(|note| matches!(note, Note::Elected { .. }).then_some(())).is_some() {
+        let text = "stored after all|{} leads {} now. {} is stored, although {} never got an ack";
+        return template(97, text, &[Word::Me, stream, what, Word::Who(by)]);
+    }
+    let text = "stored after all|{} is stored, although {} never got an ack";
+    template(97, text, &[what, Word::Who(by)])
 }
 
 /// Returns the publisher of a message in a stream.

@@ -3,6 +3,7 @@
 //!
 //! The runner keeps the lesson and the timeline in step; it knows nothing of screen time.
 
+mod difference;
 mod reference_run;
 
 use std::sync::Arc;
@@ -33,8 +34,8 @@ pub(crate) struct ActiveLesson {
     head: Cursor,
     /// True if the learner has acted in its world.
     learner_acted: bool,
-    /// True if it has just switched from the learner's world to that of the reference run.
-    has_changed_world: bool,
+    /// The reason, if it has just switched from the learner's world to that of the reference run.
+    changed_world: Option<String>,
     /// The length of the lesson's log when the learner last acted in a task.
     tried: Option<usize>,
     /// A counter of changes that don't show in the position.
@@ -60,7 +61,7 @@ impl LessonRunner {
             branch: timeline.branch(),
             head: timeline.cursor(),
             learner_acted: false,
-            has_changed_world: false,
+            changed_world: None,
             tried: None,
             version: 0,
         };
@@ -184,8 +185,8 @@ impl LessonRunner {
         let active = self.active.as_ref()?;
         let view = panel(&active.play, timeline.world(), !self.is_on_branch(timeline));
         let has_tried = active.tried == Some(active.play.log().len());
-        let has_changed_world = active.has_changed_world;
-        Some(Arc::new(LessonView { has_changed_world, has_tried, ..view }))
+        let changed_world = active.changed_world.clone();
+        Some(Arc::new(LessonView { changed_world, has_tried, ..view }))
     }
 
     /// Returns a copy of the lesson's state for [`Self::restore`].
@@ -201,7 +202,7 @@ impl LessonRunner {
     pub(super) fn clear_remarks(&mut self) {
         if let Some(active) = &mut self.active {
             active.version += 1;
-            active.has_changed_world = false;
+            active.changed_world = None;
             active.tried = None;
         }
     }

@@ -8,7 +8,7 @@ use crate::view::events::filter::Filter;
 use crate::view::events::step_index::StepIndex;
 use crate::view::player::timeline::Timeline;
 
-use super::{LessonRunner, cursor_of};
+use super::{LessonRunner, cursor_of, difference};
 
 /// The lesson as its author plays it.
 #[derive(Debug)]
@@ -163,10 +163,11 @@ impl LessonRunner {
         let progress = play.log_by_step().take(log_len).filter(|(_, entry)| {
             matches!(entry.event, LessonEvent::Entered(_) | LessonEvent::Passed(_))
         });
-        let last = progress.last().map(|(step, entry)| (step, entry.event.clone()));
-        let switched = last.is_some_and(|(step, event)| self.skip_to(timeline, step, &event));
+        let Some((step, last)) = progress.last() else { return false };
+        let (event, learners) = (last.event.clone(), last.world.clone());
+        let switched = self.skip_to(timeline, step, &event);
         if let Some(active) = self.active.as_mut().filter(|_| switched) {
-            active.has_changed_world = true;
+            active.changed_world = Some(difference::explain(&learners, timeline.world()));
         }
         switched
     }

@@ -8,14 +8,14 @@ use crate::view::{LessonCommand, Pace};
 use crate::world::scenes::{one_order, work_queue};
 
 /// The captions that were shown, each with its screen time in milliseconds.
-type Told = Vec<(String, f64)>;
+pub(super) type Told = Vec<(String, f64)>;
 
-fn player() -> Player {
+pub(super) fn player() -> Player {
     Player::new(World::new(one_order()).unwrap())
 }
 
 /// Watches for at most this many seconds, or until it rests.
-fn watch_for(player: &mut Player, seconds: u32) -> Told {
+pub(super) fn watch_for(player: &mut Player, seconds: u32) -> Told {
     let mut told = Told::new();
     for _ in 0..seconds * 20 {
         let story = player.playback.current_moment().and_then(|moment| moment.story.as_ref());
@@ -32,14 +32,14 @@ fn watch_for(player: &mut Player, seconds: u32) -> Told {
     told
 }
 
-fn watch(player: &mut Player) -> Told {
+pub(super) fn watch(player: &mut Player) -> Told {
     let told = watch_for(player, 30);
     assert!(!player.is_showing(), "it never rests: {told:#?}");
     told
 }
 
 /// Types lines, each when the one before is over. Returns what was told of the last one.
-fn run(player: &mut Player, lines: &[&str]) -> Told {
+pub(super) fn run(player: &mut Player, lines: &[&str]) -> Told {
     let mut told = Told::new();
     for line in lines {
         player.enter(line);
@@ -50,7 +50,7 @@ fn run(player: &mut Player, lines: &[&str]) -> Told {
 
 /// Checks that captions contain these words in this order, and that the last of them stays.
 #[track_caller]
-fn ends_with(told: &Told, words: &[&str]) {
+pub(super) fn ends_with(told: &Told, words: &[&str]) {
     let mut rest = told.iter();
     for words in words {
         assert!(rest.any(|(text, _)| text.contains(words)), "no {words:?} in time: {told:#?}");
@@ -75,7 +75,7 @@ fn a_value_is_put_watched_and_expires_when_the_user_lets_the_time_pass() {
     assert!(told.last().unwrap().0.contains("tea is 3"), "{told:#?}");
     assert!(outlook(&mut player).contains("the key tea expires in 1 h"));
     player.dispatch(PlayerCommand::Play);
-    ends_with(&watch(&mut player), &["No one has written tea for 1 h, so it expires."]);
+    ends_with(&watch(&mut player), &["for 1 h, so it expires. The watch is not told"]);
     assert!(player.view_model().playback.at_rest, "the watch's heartbeats go on unseen");
 }
 
@@ -233,18 +233,19 @@ fn a_recorded_talk_tells_each_action_and_its_end() {
 }
 
 #[test]
-fn a_task_is_shown_in_the_learners_world_before_the_lesson_leaves_it() {
+fn a_lesson_stays_in_the_learners_world_while_it_can_and_says_why_it_leaves() {
     let text = include_str!("../../../../lessons/1-everything-is-a-stream.md");
     let lesson = std::sync::Arc::new(Lesson::parse("1.md", text).unwrap());
     let mut player = Player::for_lesson_at(lesson, 3).unwrap();
     watch(&mut player);
     run(&mut player, &["fault crash us-east/n3"]);
     player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));
-    assert!(!player.view_model().lesson.unwrap().has_changed_world);
-    let told = watch(&mut player);
-    for words in ["publishes an order", "Two of three servers", "gets the ack"] {
-        assert!(told.iter().any(|(text, ms)| text.contains(words) && *ms >= 900.0), "{told:#?}");
-    }
+    ends_with(&watch(&mut player), &["publishes an order", "Two of three servers", "gets the ack"]);
+    assert_eq!(player.view_model().lesson.unwrap().changed_world, None);
+    assert_eq!(player.world().faults().len(), 1, "it is still the learner's");
+    // The next step kills the leader, and needs a majority after that.
     player.dispatch(PlayerCommand::Lesson(LessonCommand::Next));
     assert_eq!(player.playthrough().unwrap().step(), 4);
+    let why = player.view_model().lesson.unwrap().changed_world.clone().unwrap();
+    assert!(why.contains("n3 is down"), "{why}");
 }

@@ -43,7 +43,7 @@ fn pill<'a>(model: &'a ViewModel, name: &str) -> &'a AppPill {
 fn a_worker_shows_how_far_its_work_is_and_playing_goes_on() {
     let mut player = player("work-queue");
     let said = player.view_model().caption.text();
-    assert!(said.starts_with("The apps are at work: n2 leads TASKS"), "{said}");
+    assert!(said.starts_with("The apps are ready: n2 leads TASKS"), "{said}");
     let model = play_until(&mut player, |model| {
         pill(model, "worker-1").work.as_ref().is_some_and(|work| work.fraction > 0.3)
     });

@@ -203,7 +203,7 @@ fn a_task_that_cannot_be_done_any_more_is_done_in_the_lessons_own_cluster() {
     ask(&mut player, LessonCommand::DoIt);
     let end = panel(&mut player);
     assert_eq!((end.next, end.is_free, messages(&player)), (NextStep::End, false, 3));
-    assert!(end.has_changed_world, "and the learner is told");
+    assert!(end.changed_world.is_some(), "and the learner is told");
     assert_eq!(end.trouble, Vec::<String>::new());
     player.dispatch(PlayerCommand::Undo);
     assert!(player.world().stream(0, "ORDERS").is_none(), "the learner's is kept");

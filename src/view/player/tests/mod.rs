@@ -5,6 +5,7 @@ mod apps;
 mod labels;
 mod lessons;
 mod long_run;
+mod outcomes;
 mod reload;
 mod restore;
 mod sandbox;
