@@ -93,8 +93,8 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::BehaviourChanged { .. } => {
             match cx.names().world().client(by)?.program().map(|program| &**program.behaviour()) {
                 Some(Behaviour::Kv(app)) if app.job == Job::Counter && app.running && !app.safe => {
-                    let text = "{} changes|{} writes without a check. It loses an update if another app writes \
-                            while it thinks";
+                    let text = "{} changes|{} writes without a check. It loses an update if another \
+                                app writes while it thinks";
                     template(56, text, &[me])
                 }
                 _ => template(56, "{} changes", &[]),

@@ -154,7 +154,8 @@ fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Tem
             match ObjectInfo::read(&message.payload, Dialect::Python).is_ok_and(|it| it.deleted) {
                 true => template(84, "deleted|{} is deleted", &[object]),
                 false => {
-                    let text = "complete|The message that describes {} is stored as well, so the object is complete";
+                    let text = "complete|The message that describes {} is stored as well, so the object \
+                                is complete";
                     template(84, text, &[object])
                 }
             }
