@@ -78,7 +78,7 @@ journey("a leaf link is tuned by its sliders: each turn is an input that undo ta
   assert.equal(await latency.getAttribute("aria-valuetext"), "50 ms");
   await tuner.getByRole("slider", { name: "Loss" }).press("ArrowRight");
   assert.equal(await tuner.getByRole("slider", { name: "Loss" }).getAttribute("aria-valuetext"), "1 %");
-  const plate = page.locator(".link.leaf .link__pill text").first();
+  const plate = page.locator(".link__pill.leaf text").first();
   assert.match(await plate.innerHTML(), /50 ms · 1 % lost/);
   // What was done is written into the console, as the line that does the same.
   await openTab(page, "Console");

@@ -67,7 +67,7 @@ journey("a cut link is seen, and what is sent over another way still arrives", a
   await rest(page);
   await page.locator(".link.cut").waitFor();
   assert.match(await caption(page), /cut/);
-  assert.match(await page.locator(".link.cut").textContent(), /cut/);
+  await page.locator(".link__pill", { hasText: /^cut$/ }).waitFor();
   assert.match((await why(page)).at(-1), /cut/);
   // Play ends going from hop to hop: from now on, an action runs until its effects are complete.
   await page.getByTestId("play").click();

@@ -113,7 +113,8 @@ impl Token {
             Self::Fault => ("--fault", MinContrast::Text, 0xff_6b6b, 0xc6_2424),
             Self::OnMark => ("--on-mark", MinContrast::OnMark, 0x06_0c18, 0xff_ffff),
             Self::Tint(0) => ("--tint-0", MinContrast::Mark, 0x5a_a9ff, 0x15_62c9),
-            Self::Tint(1) => ("--tint-1", MinContrast::Mark, 0x3d_dc97, 0x07_734a),
+            // No tint is green: a green message would look acknowledged.
+            Self::Tint(1) => ("--tint-1", MinContrast::Mark, 0xc9_d3f0, 0x2e_3a66),
             Self::Tint(2) => ("--tint-2", MinContrast::Mark, 0xff_c857, 0x8a_5700),
             Self::Tint(3) => ("--tint-3", MinContrast::Mark, 0xff_8fb1, 0xc2_275a),
             Self::Tint(4) => ("--tint-4", MinContrast::Mark, 0xb4_8cff, 0x74_3fd0),

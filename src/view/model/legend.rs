@@ -35,6 +35,12 @@ pub enum Sign {
     Retained,
     /// A dashed outline: a message that is only in a log.
     Appended,
+    /// A pale message: it is on no disk yet.
+    Unflushed,
+    /// A hatched message: only servers that are down have it.
+    Unreachable,
+    /// A message that is struck out: it was acknowledged, and no server has it.
+    LostMessage,
     /// The gap left by a removed message.
     Removed,
     /// A pale cell of a key: an old value.
@@ -51,7 +57,7 @@ pub enum Sign {
 
 impl Sign {
     /// All signs, the most informative first.
-    pub const ALL: [Self; 18] = [
+    pub const ALL: [Self; 21] = [
         Self::Leader,
         Self::ClusterLeader,
         Self::Copy,
@@ -61,6 +67,9 @@ impl Sign {
         Self::AckPending,
         Self::Acknowledged,
         Self::Cut,
+        Self::LostMessage,
+        Self::Unreachable,
+        Self::Unflushed,
         Self::Damaged,
         Self::Flow,
         Self::Retained,
@@ -88,6 +97,9 @@ impl Sign {
             Self::Damaged => ("damaged", "a server cannot read it on its disk"),
             Self::Retained => ("kept", "removed from the stream it came from"),
             Self::Appended => ("in a log", "not in the stream yet"),
+            Self::Unflushed => ("only in memory", "stored since the last flush to disk"),
+            Self::Unreachable => ("unreachable", "only on servers that are down"),
+            Self::LostMessage => ("lost", "acknowledged, but no server has it"),
             Self::Removed => ("removed", ""),
             Self::Old => ("old value or meta", "meta describes an object"),
             Self::Marker => ("marker", "the key was deleted or has expired"),
@@ -116,6 +128,12 @@ impl Sign {
             Self::Damaged => cell(CellKind::Damaged),
             Self::Retained => cell(CellKind::Retained),
             Self::Appended => cell(CellKind::Appended),
+            Self::Unflushed => cell(CellKind::Unflushed),
+            Self::Unreachable => stage
+                .tapes
+                .iter()
+                .any(|tape| tape.cells.iter().any(|cell| tape.is_unreachable(cell))),
+            Self::LostMessage => cell(CellKind::Lost),
             Self::Removed => cell(CellKind::Gap),
             Self::Old => cell(CellKind::Old),
             Self::Marker => cell(CellKind::Tombstone),

@@ -141,6 +141,8 @@ pub struct ServerHex {
     pub mark: Option<Pill>,
     /// A bar for each replica that it hosts, top to bottom.
     pub bars: Vec<ReplicaBar>,
+    /// The sequences that are in its log and not in the stream yet, in a dashed cell beside it.
+    pub in_log: Option<Pill>,
     /// True if it is selected.
     pub selected: bool,
     /// True if it is related to the thing under the pointer.

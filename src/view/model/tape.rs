@@ -14,13 +14,15 @@ use super::geometry::{Label, Pill, Rect};
 pub enum CellKind {
     /// A message.
     Live,
+    /// A message that was stored since the last flush, and is on no disk yet: pale, with a solid outline.
+    Unflushed,
     /// A message that is no longer in the stream it was copied from: with a corner cut off.
     Retained,
     /// A removed message: a gap.
     Gap,
     /// A message that is only in the log of a server so far: hollow, with a dashed outline.
     Appended,
-    /// A lost message that an app got an ack for: a dashed outline.
+    /// A lost message that an app got an ack for: a dashed outline, struck out.
     Lost,
     /// A delete marker: hollow.
     Tombstone,
@@ -89,6 +91,8 @@ pub struct Tape {
     pub badge: Option<Pill>,
     /// The number of messages before the cells, at its left: "+12".
     pub older: Option<Label>,
+    /// A text after the cells, if the last ones are lost or only in memory and there is room.
+    pub remark: Option<Label>,
     /// The rows of a stream that is shown as a bucket or an object store. The cells are in them.
     pub card: Option<Card>,
     /// The switch between that view and the plain stream, if it is a bucket or an object store.
@@ -113,4 +117,11 @@ pub struct Tape {
     pub highlighted: bool,
     /// Its name and state in words.
     pub a11y: String,
+}
+
+impl Tape {
+    /// Returns whether only servers that are down have a cell's message. None has a removed or lost one.
+    pub const fn is_unreachable(&self, cell: &Cell) -> bool {
+        self.dark && !matches!(cell.kind, CellKind::Gap | CellKind::Lost)
+    }
 }

@@ -6,12 +6,25 @@ use crate::view::model::{ClusterPanel, Health, Point, Rect};
 
 use super::shape::{Shape, classes};
 
-/// Draws a cluster. Only its name can be selected; its background selects nothing.
-pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape) -> Shape {
-    let folded = cluster.fold.as_ref().is_some_and(|fold| fold.folded);
-    let marks = [("selected", cluster.selected), ("folded", folded)];
-    Shape::entity(&cluster.entity, classes("cluster", &marks))
+/// Returns whether a cluster is drawn as a summary.
+pub(super) fn is_folded(cluster: &ClusterPanel) -> bool {
+    cluster.fold.as_ref().is_some_and(|fold| fold.folded)
+}
+
+fn marks(cluster: &ClusterPanel) -> [(&'static str, bool); 2] {
+    [("selected", cluster.selected), ("folded", is_folded(cluster))]
+}
+
+/// Draws the background of a cluster, which selects nothing.
+pub(super) fn panel(cluster: &ClusterPanel) -> Shape {
+    Shape::entity(&cluster.entity, classes("cluster__back", &marks(cluster)))
+        .key(format!("panel {}", cluster.entity.id()))
         .child(Shape::rect("cluster__panel", cluster.rect, 16.0))
+}
+
+/// Draws the first line of a cluster: its state, and its name, which selects it.
+pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape) -> Shape {
+    Shape::entity(&cluster.entity, classes("cluster", &marks(cluster)))
         .child(focusable(Shape::rect("cluster__name", cluster.name.rect().grow(4.0), 7.0)))
         .child(Shape::label(&cluster.name))
         .children(cluster.note.as_ref().map(Shape::label))

@@ -22,13 +22,18 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     ];
     let path = link.path();
     let (gap, ticks) = fault_sign(link);
-    let pill = link.pill.as_ref().map(|words| Shape::pill("link__pill", words));
     Shape::entity(&link.entity, classes(kind, &state))
         .child(focusable(Shape::path("link__hit", path.clone())))
         .child(Shape::path("link__line", path))
         .child(Shape::path("link__gap", gap))
         .child(Shape::path("link__ticks", ticks))
-        .children(pill)
+}
+
+/// Draws the text on a link. It is apart from the link, so that it can lie above all lines.
+pub(super) fn link_label(link: &LinkLine) -> Option<Shape> {
+    let class = if link.kind == LinkKind::Leaf { "link__pill leaf" } else { "link__pill" };
+    let (pill, id) = (Shape::pill(class, link.pill.as_ref()?), link.entity.id());
+    Some(pill.key(format!("label {id}")).attr("data-entity", id))
 }
 
 /// Draws the flow from a stream to another.

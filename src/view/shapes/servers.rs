@@ -55,6 +55,10 @@ pub(super) fn server(server: &ServerHex, focusable: impl Fn(Shape) -> Shape) -> 
         .child(Shape::label(&server.name))
         .children(server.leads.as_ref().map(Shape::label))
         .children(bars)
+        .children(server.in_log.as_ref().map(|copy| {
+            let plate = Shape::rect("server__log", copy.rect, 3.0);
+            Shape::new("g").child(plate).child(Shape::label(&copy.label))
+        }))
         .children(server.mark.as_ref().map(|mark| Shape::pill("wrong", mark)))
 }
 

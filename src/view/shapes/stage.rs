@@ -4,11 +4,11 @@
 //! beside it is only for the eye.
 
 use crate::view::Entity;
-use crate::view::model::{ClusterPanel, Point, Stage};
+use crate::view::model::{Point, Stage};
 
 use super::apps::app;
-use super::clusters::{cluster, fold};
-use super::links::{flow, link};
+use super::clusters::{cluster, fold, is_folded, panel};
+use super::links::{flow, link, link_label};
 use super::servers::server;
 use super::shape::Shape;
 use super::streams::{consumer, tape, vacant};
@@ -21,10 +21,14 @@ pub fn background() -> Vec<Shape> {
         pattern.attr("patternUnits", "userSpaceOnUse")
     };
     let dot = Shape::circle(Point::new(14.0, 14.0), 0.9).attr("class", "grid-dot");
-    let line = Shape::line("hatch-line", Point::new(0.0, 0.0), Point::new(0.0, 6.0));
+    let hatch = |id: &'static str, class: &'static str| {
+        let line = Shape::line(class, Point::new(0.0, 0.0), Point::new(0.0, 6.0));
+        pattern(id, 6.0).attr("patternTransform", "rotate(45)").child(line)
+    };
     let patterns = Shape::new("defs")
         .child(pattern("grid", 28.0).child(dot))
-        .child(pattern("hatch", 6.0).attr("patternTransform", "rotate(45)").child(line));
+        .child(hatch("hatch", "hatch-line"))
+        .child(hatch("grey-hatch", "hatch-line grey"));
     let grid = Shape::new("rect").attr("class", "stage__grid").attr("fill", "url(#grid)");
     vec![patterns, grid.attr("width", "100%").attr("height", "100%")]
 }
@@ -43,13 +47,13 @@ pub fn topology(stage: &Stage, focused: &str, over: &str) -> Vec<Shape> {
             .attr("aria-label", name.to_owned())
             .attr("data-entity", id)
     };
-    // Lines pass under summaries.
-    let folded = |cluster: &&ClusterPanel| cluster.fold.as_ref().is_some_and(|fold| fold.folded);
-    let named = |part| cluster(part, |s| focusable(s, &part.entity, &part.a11y));
-    let clusters = stage.clusters.iter().filter(|part| !folded(part)).map(named);
+    // Lines pass over panels, but under summaries and all words.
+    let panels = stage.clusters.iter().filter(|part| !is_folded(part)).map(panel);
+    let clusters =
+        stage.clusters.iter().map(|part| cluster(part, |s| focusable(s, &part.entity, &part.a11y)));
     // The order does not depend on what is folded, so that the button keeps its focus.
     let folds = stage.clusters.iter().filter_map(fold);
-    let summaries = stage.clusters.iter().filter(folded).map(named);
+    let summaries = stage.clusters.iter().filter(|part| is_folded(part)).map(panel);
     let links =
         stage.links.iter().map(|part| link(part, |s| focusable(s, &part.entity, &part.a11y)));
     let flows =
@@ -63,12 +67,14 @@ pub fn topology(stage: &Stage, focused: &str, over: &str) -> Vec<Shape> {
         consumers.map(|part| consumer(part, |s| focusable(s, &part.entity, &part.a11y)));
     let apps = stage.apps.iter().map(|part| app(part, |s| focusable(s, &part.entity, &part.a11y)));
     let vacant = stage.vacant.iter().map(|place| vacant(*place));
-    clusters
+    panels
         .chain(vacant)
         .chain(links)
         .chain(summaries)
+        .chain(clusters)
         .chain(folds)
         .chain(flows)
+        .chain(stage.links.iter().filter_map(link_label))
         .chain(servers)
         .chain(tapes)
         .chain(consumers)

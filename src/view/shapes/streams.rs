@@ -11,12 +11,7 @@ use super::shape::{Shape, classes};
 
 pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) -> Shape {
     let over = tape.takes.is_some() && tape.entity.id() == over;
-    let marks = [
-        ("selected", tape.selected),
-        ("hot", tape.highlighted),
-        ("over", over),
-        ("dark", tape.dark),
-    ];
+    let marks = [("selected", tape.selected), ("hot", tape.highlighted), ("over", over)];
     let row = Shape::rect("tape__row", tape.rect, 5.0).attr("stroke", tape.tone.var());
     let mut group = Shape::entity(&tape.entity, classes("tape", &marks));
     if tape.takes.is_some() {
@@ -38,7 +33,8 @@ pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) 
         .children(tape.kind.as_ref().map(Shape::label))
         .children(tape.older.as_ref().map(Shape::label))
         .children(tape.badge.as_ref().map(|badge| Shape::pill("tape__badge", badge)))
-        .children(tape.cells.iter().map(cell))
+        .children(tape.cells.iter().map(|part| cell(part, tape.is_unreachable(part))))
+        .children(tape.remark.as_ref().map(Shape::label))
         .children(tape.line.iter().flat_map(line))
         .children(tape.card.iter().flat_map(card))
         .children(tape.switch.as_ref().map(|part| switch(part, &tape.entity)))
@@ -49,9 +45,10 @@ pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) 
         }))
 }
 
-fn cell(cell: &Cell) -> Shape {
+fn cell(cell: &Cell, unreachable: bool) -> Shape {
     let kind = match cell.kind {
         CellKind::Live => "cell live",
+        CellKind::Unflushed => "cell live unflushed",
         CellKind::Retained => "cell live kept",
         CellKind::Gap => "cell gap",
         CellKind::Appended => "cell appended",
@@ -61,7 +58,7 @@ fn cell(cell: &Cell) -> Shape {
         CellKind::Orphan => "cell orphan",
         CellKind::Damaged => "cell live damaged",
     };
-    let marks = [("selected", cell.selected)];
+    let marks = [("selected", cell.selected), ("unreachable", unreachable)];
     let tone = cell.tone.var();
     let plate = Shape::rect("cell__plate", cell.rect, 3.0);
     // A message that its origin has removed has a corner cut off.
@@ -75,11 +72,16 @@ fn cell(cell: &Cell) -> Shape {
         let [x, y, h] = [x, y, h].map(px);
         Shape::path("cell__crack", format!("M{x} {y}l-3.5 {h}h3.5l-3.5 {h}h3.5l-3.5 {h}"))
     });
+    let strike = (cell.kind == CellKind::Lost).then(|| {
+        let Rect { x, y, w, h } = cell.rect;
+        Shape::line("cell__strike", Point::new(x, y + h), Point::new(x + w, y))
+    });
     Shape::entity(&cell.entity, classes(kind, &marks))
         .child(Shape::new("title").text(cell.a11y.clone()))
         .child(plate.attr("fill", tone.clone()).attr("stroke", tone))
         .children(corner)
         .children(crack)
+        .children(strike)
         .child(Shape::label(&cell.label))
         .children(cell.note.as_ref().map(Shape::label))
 }

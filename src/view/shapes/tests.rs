@@ -96,3 +96,17 @@ fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
     assert_eq!(with_class(&topology(&model.stage, "", ""), "cell").len(), cells + 1);
     assert!(with_class(&diagram(&model.diagram), "diagram__arrow").contains(&packets[0]));
 }
+
+#[test]
+fn no_line_lies_above_the_name_of_a_cluster_or_the_text_on_a_link() {
+    let mut labels = 0;
+    for scene in scenes::ALL {
+        let shapes = topology(&player((scene.topology)()).view_model().stage, "", "");
+        let kinds = shapes.iter().filter_map(|shape| attr(shape, "class")?.split(' ').next());
+        let above: Vec<_> =
+            kinds.skip_while(|kind| !["cluster", "link__pill"].contains(kind)).collect();
+        assert!(above.contains(&"cluster") && !above.contains(&"link"), "{}", scene.name);
+        labels += above.iter().filter(|kind| **kind == "link__pill").count();
+    }
+    assert!(labels > 0);
+}

@@ -394,6 +394,7 @@ fn cell(
         CellKind::Old => "earlier value, ".to_owned(),
         CellKind::Orphan => "orphaned chunk, ".to_owned(),
         CellKind::Live
+        | CellKind::Unflushed
         | CellKind::Retained
         | CellKind::Appended
         | CellKind::Gap

@@ -86,6 +86,7 @@ pub(super) fn draw(
         });
     }
     let origins = flows::origins(view, owner);
+    let flushed = flushed(view, owner);
     let cells = shown
         .into_iter()
         .rev()
@@ -112,9 +113,16 @@ pub(super) fn draw(
                 cell.kind = CellKind::Retained;
                 cell.a11y.push_str(", which its origin has no more");
             }
+            if cell.kind == CellKind::Live && flushed.is_some_and(|flushed| seq > flushed) {
+                (cell.kind, cell.label.tone) = (CellKind::Unflushed, Token::Text);
+                cell.a11y.push_str(", only in memory");
+            }
             let mut damaged =
                 owner.replicas.iter().filter(|r| stream_content::is_damaged(r.stream, seq));
             if let Some(replica) = damaged.next() {
+                if cell.kind == CellKind::Unflushed {
+                    cell.label.tone = Token::OnMark;
+                }
                 cell.kind = CellKind::Damaged;
                 let server = view.names.name(replica.server);
                 cell.a11y.push_str(&format!(", which {server} cannot read on its disk"));
@@ -126,6 +134,37 @@ pub(super) fn draw(
         })
         .collect();
     (cells, older)
+}
+
+/// Returns the last sequence that some server has flushed to its disk. Before the first flush there is none:
+/// all messages are alike then, and a mark on each would only distract.
+fn flushed(view: StageContext<'_>, owner: &StreamView<'_>) -> Option<u64> {
+    let world = view.names.world();
+    let on_disks = owner.replicas.iter().filter_map(|replica| {
+        let server = world.server(replica.server)?;
+        Some((last_seq(replica.stream), server.unsynced(world.now(), server.stream(owner.name)?)))
+    });
+    on_disks.map(|(last, unsynced)| last.saturating_sub(unsynced)).max().filter(|seq| *seq > 0)
+}
+
+/// Returns how many of these cells are lost, or else only in memory, for the room after the last one.
+pub(super) fn remark(cells: &[Cell], rect: Rect) -> Option<Label> {
+    let last = cells.last()?;
+    let kinds = [
+        (CellKind::Lost, "lost", Token::Fault),
+        (CellKind::Unflushed, "only in memory", Token::Muted),
+    ];
+    let label = kinds.into_iter().find_map(|(kind, words, tone)| {
+        let number = cells.iter().filter(|cell| cell.kind == kind).count() as u64;
+        (number > 0).then(|| Label {
+            text: format!("{} {words}", count(number, "message")),
+            at: Point::new(last.rect.right() + 8.0, last.label.at.y),
+            anchor: Anchor::Start,
+            style: TextStyle::SmallMono,
+            tone,
+        })
+    })?;
+    (label.rect().right() <= rect.right() - APART).then_some(label)
 }
 
 /// Returns the sequences that were delivered more than once and are not acknowledged, each with the highest

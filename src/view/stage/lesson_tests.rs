@@ -5,7 +5,7 @@ use crate::client::Call;
 use crate::client::object::{Content, Op};
 use crate::lesson::Lesson;
 use crate::view::model::lesson::{LessonItem, NextStep};
-use crate::view::model::{AppIcon, LinkKind, Rect};
+use crate::view::model::{AppIcon, CellKind, LinkKind, Rect, Sign};
 use crate::view::{LessonCommand, Player, PlayerCommand};
 use crate::world::{Input, scenes};
 
@@ -258,4 +258,57 @@ fn a_transform_is_named_however_low_the_stage_is() {
         }
     });
     assert!(named[0] >= 2 && named[0] == named[1], "{named:?}");
+}
+
+#[test]
+fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
+    let mut seen = Vec::new();
+    play("demos/power-cut.md", |world| {
+        let stage = drawn(world, SIZES[0]);
+        let tape = &stage.tapes[0];
+        let letters = tape.cells.iter().map(|cell| match cell.kind {
+            _ if tape.is_unreachable(cell) => 'u',
+            CellKind::Unflushed => 'm',
+            CellKind::Lost => 'x',
+            _ => '.',
+        });
+        let letters: String = letters.collect();
+        for (letter, sign) in
+            [('u', Sign::Unreachable), ('m', Sign::Unflushed), ('x', Sign::LostMessage)]
+        {
+            assert_eq!(letters.contains(letter), stage.legend.signs.contains(&sign));
+        }
+        let remark = tape.remark.as_ref().map_or("", |remark| &remark.text);
+        seen.push(format!("{letters} {remark}"));
+    });
+    seen.dedup();
+    let lost = ["uuuuxxx 3 messages lost", "....xxx 3 messages lost"];
+    assert_eq!(seen, [[".... ", "....mmm 3 messages only in memory"], lost].concat());
+}
+
+#[test]
+fn a_finished_task_is_not_unreachable() {
+    let mut gaps = 0;
+    play("lessons/2-work-queue.md", |world| {
+        for mut tape in drawn(world, SIZES[0]).tapes {
+            tape.dark = true;
+            for cell in &tape.cells {
+                gaps += usize::from(cell.kind == CellKind::Gap);
+                assert_eq!(tape.is_unreachable(cell), !cell.a11y.ends_with("removed"));
+            }
+        }
+    });
+    assert!(gaps > 0);
+}
+
+#[test]
+fn servers_show_their_copies_until_the_message_is_stored() {
+    let mut copies = Vec::new();
+    play("demos/leader-dies-before-the-ack.md", |world| {
+        let cells = drawn(world, SIZES[0]).servers.into_iter().filter_map(|hex| hex.in_log);
+        copies.push(cells.map(|cell| cell.label.text).collect::<String>());
+    });
+    copies.dedup();
+    assert_eq!(copies[..2], ["", "111"]);
+    assert_eq!(copies.last().unwrap(), "");
 }

@@ -87,8 +87,12 @@ pub(super) fn draw(
                     true => Vec::new(),
                     false => bars(streams, process, *centre, radius),
                 },
+                in_log: None,
                 a11y: String::new(),
             };
+            if !layout.folded {
+                hex.in_log = in_log(streams, &hex);
+            }
             hex.a11y = a11y::server(view.names, streams, view.faults, &hex);
             drawn.push(hex);
         }
@@ -177,6 +181,25 @@ fn rivals(
     let mut own = own.filter(|stream| wanted.is_none_or(|wanted| wanted == stream.name));
     own.find_map(|stream| Some(stream_health::rivals(stream)).filter(|rivals| !rivals.is_empty()))
         .unwrap_or_default()
+}
+
+/// Returns a cell with the messages that a server has copied and that are not stored yet, for the first
+/// stream that has any.
+fn in_log(streams: &[StreamView<'_>], hex: &ServerHex) -> Option<Pill> {
+    let text = streams.iter().find_map(|stream| {
+        let replica = stream.replicas.iter().find(|replica| replica.server == hex.process)?;
+        let next = stream_content::last_seq(stream.best()?.stream).checked_add(1)?;
+        let held = stream_content::held_until(replica);
+        match held.cmp(&next) {
+            Ordering::Less => None,
+            Ordering::Equal => Some(next.to_string()),
+            Ordering::Greater => Some(format!("{next}–{held}")),
+        }
+    })?;
+    let half = plate(hex.centre, &text, Token::Text).rect.w / 2.0;
+    let at = Point::new(hex.centre.x + hex.radius + 2.0 + half, hex.centre.y + hex.radius);
+    let cell = plate(at, &text, Token::Text);
+    hex.mark.as_ref().is_none_or(|mark| !mark.rect.overlaps(&cell.rect)).then_some(cell)
 }
 
 fn bars(streams: &[StreamView<'_>], server: ProcId, centre: Point, radius: f64) -> Vec<ReplicaBar> {

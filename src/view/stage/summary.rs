@@ -160,6 +160,7 @@ pub(super) fn line(
         dark: false,
         cells: Vec::new(),
         older: None,
+        remark: None,
         fullness: usage.map(|usage| usage.level(rect)),
         badge: None,
         card: None,

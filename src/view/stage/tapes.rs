@@ -188,6 +188,7 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
         kind,
         tone: stream.config().map_or(Token::Publish, |config| tone(config)),
         dark,
+        remark: cells::remark(&cells, inner),
         cells,
         older,
         fullness,
@@ -206,6 +207,7 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
     tape.a11y = a11y::stream(view.names, stream, &tape);
     tape.a11y.extend(usage.map(|usage| format!(", {}", usage.texts[0])));
     tape.a11y.push_str(&said);
+    tape.a11y.extend(tape.remark.as_ref().map(|remark| format!(", {}", remark.text)));
     // The keyboard does not stop at cells.
     let notes = tape.cells.iter().filter_map(|cell| Some((cell.seq, cell.note.as_ref()?)));
     let notes: String =
