@@ -30,15 +30,14 @@ pub(super) fn draw(
     cells: &[Cell],
 ) -> Vec<ConsumerMark> {
     let world = view.names.world();
-    let consumers = world.consumers_of(stream.cluster, stream.name);
+    let consumers = in_use(view, stream);
     let entity = |consumer: &ConsumerView<'_>| Entity::Consumer {
         cluster: stream.cluster,
         stream: Arc::clone(stream.name),
         name: Arc::clone(consumer.name),
     };
     let selected = consumers.iter().position(|c| view.selected.is_focus(&entity(c)));
-    let replaced: Vec<bool> = consumers.iter().map(|one| is_replaced(one, &consumers)).collect();
-    let counts = selected.or_else(|| replaced.iter().position(|replaced| !replaced)).unwrap_or(0);
+    let counts = selected.unwrap_or(0);
     let mut marks: Vec<(ConsumerMark, [String; 2])> = Vec::new();
     for (n, consumer) in consumers.iter().enumerate() {
         let Some(best) = consumer.best() else { continue };
@@ -68,9 +67,6 @@ pub(super) fn draw(
         let name = watcher.or_else(|| feeds(consumer)).unwrap_or_else(|| consumer.name.to_string());
         let short = name.split_once(" in ").map_or(name.as_str(), |(short, _)| short);
         let texts = match takes(view, consumer) {
-            _ if replaced.get(n) == Some(&true) => {
-                ["no longer used".to_owned(), "unused".to_owned()]
-            }
             Some(takes) => [format!("{short}: {takes}"), takes],
             None => [words(&name, &mark, info.as_ref()), short.to_owned()],
         };
@@ -86,17 +82,23 @@ pub(super) fn draw(
     marks.into_iter().map(|(mark, _)| mark).collect()
 }
 
-/// Returns whether a mirror or source has created another consumer since this one, which waits to expire.
-fn is_replaced(one: &ConsumerView<'_>, all: &[ConsumerView<'_>]) -> bool {
-    let Some(served) = one.serves() else { return false };
-    let created = |view: &ConsumerView<'_>| view.best().map(|best| best.consumer.created());
-    let filters =
-        |view: &ConsumerView<'_>| view.config().map(|config| config.filters().collect::<String>());
-    all.iter().any(|other| {
-        other.serves().as_ref() == Some(&served)
-            && filters(other) == filters(one)
-            && created(other) > created(one)
-    })
+/// Returns the consumers of a stream, without those that a mirror or source has replaced. After an outage it
+/// asks for a new one, and the old one stays until it expires: it would look like a second mirror.
+fn in_use<'a>(view: StageContext<'a>, stream: &StreamView<'_>) -> Vec<ConsumerView<'a>> {
+    // The consumers of one mirror or source have the same name up to a random end.
+    let origin = |consumer: &ConsumerView<'a>| {
+        let name: &'a str = consumer.name;
+        let (owner, _) = name.split_once('-').filter(|_| consumer.serves().is_some())?;
+        Some((owner, consumer.best()?.consumer.created()))
+    };
+    let mut all = view.names.world().consumers_of(stream.cluster, stream.name);
+    let origins: Vec<_> = all.iter().filter_map(origin).collect();
+    all.retain(|consumer| {
+        origin(consumer).is_none_or(|(owner, created)| {
+            !origins.iter().any(|(other, later)| *other == owner && *later > created)
+        })
+    });
+    all
 }
 
 /// Labels consumers that are at the same message: each has its own label or, if these do not all fit, one
@@ -130,7 +132,7 @@ pub(super) fn watchers(
     rect: Rect,
 ) -> Vec<ConsumerMark> {
     let world = view.names.world();
-    let consumers = world.consumers_of(stream.cluster, stream.name);
+    let consumers = in_use(view, stream);
     let mut x = rect.x + 14.0;
     let mut marks = Vec::new();
     for consumer in &consumers {

@@ -222,28 +222,25 @@ fn a_folded_cluster_names_its_duplicates_and_deliveries() {
 }
 
 #[test]
-fn a_mirror_has_one_consumer_in_use_and_its_latency_stands_between_the_regions() {
-    let (mut unused, mut latencies) = (0, 0);
+fn a_mirror_has_one_mark_at_its_origin_and_the_latency_is_between_the_regions() {
+    let mut most = 0;
     play("demos/region-goes-dark.md", |world| {
-        let stage = drawn(world, SIZES[0]);
-        let labels =
-            stage.tapes.iter().flat_map(|tape| &tape.consumers).flat_map(|mark| &mark.label);
-        assert!(labels.clone().filter(|label| label.text.starts_with("feeds")).count() <= 1);
-        unused += labels.filter(|label| label.text == "no longer used").count();
-        for pill in stage
-            .links
-            .iter()
-            .filter(|link| link.kind == LinkKind::Leaf)
-            .flat_map(|link| &link.pill)
-        {
-            assert!(
-                !stage.clusters.iter().any(|cluster| cluster.rect.contains(&pill.rect)),
-                "{pill:?}"
-            );
-            latencies += 1;
+        let consumers = world.consumers_of(0, "ORDERS");
+        most = most.max(consumers.len());
+        for stage in [(1280.0, 480.0), (1280.0, 220.0)].map(|size| drawn(world, size)) {
+            let marks: Vec<_> = stage.tapes.iter().flat_map(|tape| &tape.consumers).collect();
+            assert_eq!(marks.len(), consumers.len().min(1));
+            if consumers.len() > 1 {
+                let end = stage.tapes[0].cells.last().unwrap().rect.right();
+                assert_eq!(marks[0].floor.unwrap().right(), end);
+            }
+            let leafs = stage.links.iter().filter(|link| link.kind == LinkKind::Leaf);
+            let at = leafs.filter_map(|link| link.pill.as_ref()).next().unwrap().rect.centre();
+            let at = Rect::new(at.x, at.y, 0.0, 0.0);
+            assert!(stage.clusters.iter().all(|cluster| !cluster.rect.contains(&at)), "{at:?}");
         }
     });
-    assert!(unused > 0 && latencies > 0, "{unused}, {latencies}");
+    assert_eq!(most, 2, "the origin keeps the old consumer for a while");
 }
 
 #[test]

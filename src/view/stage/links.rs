@@ -282,22 +282,36 @@ fn pill(
         (false, true) => [0.0, 0.0],
         (false, false) => [20.0, -20.0],
     };
-    // Inside a panel, the latency between two clusters would look like that of a route.
-    let is_outside = |t: &f64| {
-        let Point { x, y } = line.point(*t);
-        !view
-            .layout
-            .clusters
-            .iter()
-            .any(|cluster| cluster.panel.contains(&Rect::new(x, y, 0.0, 0.0)))
+    let has_sign = !matches!(line.state, LinkState::Ok | LinkState::Lossy);
+    let gap = if line.kind == LinkKind::Leaf && !has_sign {
+        between_panels(view, line)
+    } else {
+        Vec::new()
     };
-    let is_between = line.kind == LinkKind::Leaf && line.bundled.is_empty() && !fault;
-    let steps = if is_between { 1..100 } else { 0..0 };
-    let gap: Vec<f64> = steps.map(|n| f64::from(n) / 100.0).filter(is_outside).collect();
-    let places = gap.get(gap.len() / 2).copied().into_iter().chain([0.5, 0.42, 0.58, 0.34, 0.66]);
-    places
+    gap.into_iter()
+        .chain([0.5, 0.42, 0.58, 0.34, 0.66])
         .flat_map(|t| beside.map(|by| line.beside(t, by)))
         .find_map(|at| placer.plate_at(at, text, tone))
+}
+
+/// Returns the places of a line that are outside all panels, the one with the most room first; none if its
+/// middle is outside anyway. Within a panel, its latency would look like that of the cluster.
+fn between_panels(view: StageContext<'_>, line: &LinkLine) -> Vec<f64> {
+    const SAMPLES: u8 = 100;
+    let room = |t: f64| {
+        let Point { x, y } = line.point(t);
+        let away = |panel: Rect| {
+            (panel.x - x).max(x - panel.right()).max(panel.y - y).max(y - panel.bottom())
+        };
+        view.layout.clusters.iter().map(|cluster| away(cluster.panel)).fold(f64::MAX, f64::min)
+    };
+    if room(0.5) > 0.0 {
+        return Vec::new();
+    }
+    let places = (1..SAMPLES).map(|n| f64::from(n) / f64::from(SAMPLES));
+    let mut places: Vec<f64> = places.filter(|t| room(*t) > 0.0).collect();
+    places.sort_by(|a, b| room(*b).total_cmp(&room(*a)));
+    places
 }
 
 /// Returns the point at which a line from a server's centre towards a point leaves its hexagon.
