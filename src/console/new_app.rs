@@ -47,9 +47,9 @@ pub fn new_app(
             if let Some(bucket) = all.find_map(|view| view.name.strip_prefix("KV_")) {
                 bucket.clone_into(&mut knobs.bucket);
             }
-            // Half of its interval and the round trips: two of them race, whenever each has started.
+            // Two counters that think for more than half of the time overlap, whenever each has started.
             if knobs.job == Job::Counter {
-                knobs.think = Span::millis(500);
+                knobs.think = Span(knobs.every.0 / 5 * 4);
             }
         }
         Behaviour::Subscriber(knobs) => {

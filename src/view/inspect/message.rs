@@ -13,6 +13,7 @@ use crate::view::query::bucket as told;
 use crate::view::query::stream_content::{self, is_tombstone};
 use crate::world::bucket::{Revision, SubjectKind};
 
+use super::objects;
 use super::parts::{badge, fact, fact_of, facts, row, stat, table};
 
 pub(super) fn inspect(
@@ -45,11 +46,18 @@ pub(super) fn inspect(
                 Some(SubjectKind::Key { bucket, key }) => {
                     let revision = Revision::of(message);
                     list.push(fact("key", key));
+                    list.push(fact("revision", seq));
                     list.push(fact("bucket", bucket));
                     list.push(fact("operation", told::state(&revision)));
                 }
-                Some(SubjectKind::Meta { object, .. }) => list.push(fact("describes", object)),
-                Some(SubjectKind::Chunk { nuid, .. }) => list.push(fact("chunk of upload", nuid)),
+                Some(SubjectKind::Meta { object, .. }) => {
+                    sections.extend(objects::of_message(best.stream, seq));
+                    list.push(fact("describes", object));
+                }
+                Some(SubjectKind::Chunk { nuid, .. }) => {
+                    sections.extend(objects::of_message(best.stream, seq));
+                    list.push(fact("chunk of upload", nuid));
+                }
                 None => {}
             }
             list.push(fact("time", rfc3339(message.at)));

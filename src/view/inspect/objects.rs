@@ -11,7 +11,7 @@ use crate::world::bucket::{Object, ObjectStore, Upload};
 use crate::world::{Replica, StreamView};
 
 use super::entries;
-use super::parts::{badge, fact, stat};
+use super::parts::{badge, fact, facts, stat};
 
 /// The highest number of chunks shown for an object.
 const CHUNKS: usize = 32;
@@ -62,27 +62,6 @@ fn holding(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> StoredEn
         a11y: format!("{}: {text} {seq}, {what}", object.name),
     });
     let info = &object.info;
-    let mut facts: Vec<Fact> = Vec::new();
-    // What the user has written comes first.
-    if let Some(description) = info.description.as_deref().filter(|text| !text.is_empty()) {
-        facts.push(fact("description", description));
-    }
-    for (name, value) in info.header_lines() {
-        facts.push(fact(&name, value));
-    }
-    for (name, value) in info.metadata.iter() {
-        facts.push(fact(name, value));
-    }
-    if info.deleted {
-        facts.push(fact("upload", &info.nuid));
-    } else if let Some(to) = info.link() {
-        facts.push(fact("link to", told::link(to)));
-    } else {
-        let chunks = count(object.chunks.len() as u64, "chunk");
-        facts.push(fact("size", format!("{} in {chunks}", size(info.size))));
-        facts.push(fact("digest", info.digest.as_deref().unwrap_or_default()));
-        facts.push(fact("upload", &info.nuid));
-    }
     StoredEntry {
         age: Some(age(now.since(object.meta.at))),
         name: object.name.clone(),
@@ -98,9 +77,35 @@ fn holding(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> StoredEn
         copies: copies(names, view, &cells),
         left_out: object.chunks.len().saturating_sub(CHUNKS),
         cells,
-        facts,
+        facts: object_facts(object),
         ..StoredEntry::default()
     }
+}
+
+/// Returns the facts of the object that a message describes or is a chunk of, if there is one.
+pub(super) fn of_message(stream: &Stream, seq: u64) -> Option<Section> {
+    let store = ObjectStore::of(stream);
+    let mut objects = store.objects.iter();
+    let object = objects.find(|object| object.meta.seq == seq || object.chunks.contains(&seq))?;
+    Some(facts(&format!("Object {}", object.name), object_facts(object)))
+}
+
+/// Returns the facts of an object, its metadata first.
+fn object_facts(object: &Object) -> Vec<Fact> {
+    let info = &object.info;
+    let mut facts: Vec<Fact> =
+        told::metadata(info).iter().map(|(name, value)| fact(name, value)).collect();
+    if info.deleted {
+        facts.push(fact("upload", &info.nuid));
+    } else if let Some(to) = info.link() {
+        facts.push(fact("link to", told::link(to)));
+    } else {
+        let chunks = count(object.chunks.len() as u64, "chunk");
+        facts.push(fact("size", format!("{} in {chunks}", size(info.size))));
+        facts.push(fact("digest", info.digest.as_deref().unwrap_or_default()));
+        facts.push(fact("upload", &info.nuid));
+    }
+    facts
 }
 
 fn orphan(names: Names<'_>, view: &StreamView<'_>, upload: &Upload) -> StoredEntry {

@@ -20,6 +20,8 @@ pub struct Card {
 pub struct CardRow {
     /// Its labels: name, number of cells left out, value or state.
     pub words: Vec<Label>,
+    /// For an object: its meta message, which a click on the labels selects.
+    pub meta: Option<Entity>,
     /// The place of a rejected update: a red cross beside the newest cell.
     pub lost: Option<Point>,
     /// The expiry of its newest revision, if it has one.

@@ -52,6 +52,11 @@ impl Moment {
         self.story.as_ref().map_or(0, |story| story.weight)
     }
 
+    /// Returns whether its story tells of something that went wrong.
+    pub(super) fn is_fault(&self) -> bool {
+        self.story.as_ref().is_some_and(|story| story.caption.fault)
+    }
+
     /// Returns the label of its story.
     pub(super) fn label(&self) -> &str {
         self.story.as_ref().map_or("", |story| &story.label)

@@ -34,8 +34,7 @@ pub(super) fn effects(moments: &[Moment], busy: bool) -> Vec<Moment> {
     for moment in moments.iter().filter(|moment| moment.matters(busy)) {
         // While a worker works, the caption names it and its task.
         let interrupts = works_until.is_some_and(|until| moment.cursor.at < until);
-        let is_fault = moment.story.as_ref().is_some_and(|story| story.caption.fault);
-        if interrupts && !is_fault && !moment.wanted {
+        if interrupts && !moment.is_fault() && !moment.wanted {
             continue;
         }
         let is_action =
@@ -58,7 +57,14 @@ pub(super) fn routine(moments: &[Moment], turn: usize) -> Vec<Moment> {
         roots.retain(|root| of(*root).count() > 1);
     }
     let root = roots.get(turn % roots.len().max(1));
-    root.map_or_else(Vec::new, |root| heaviest(of(*root).cloned().collect(), IN_ROUTINE))
+    let Some(root) = root else { return Vec::new() };
+    let mut picked = heaviest(of(*root).cloned().collect(), IN_ROUTINE);
+    // What went wrong stays in the caption, unless something more important follows.
+    let top = picked.iter().enumerate().max_by_key(|(_, moment)| moment.weight());
+    if let Some((n, _)) = top.filter(|(_, moment)| moment.is_fault()) {
+        picked.truncate(n + 1);
+    }
+    picked
 }
 
 /// Picks at most `most` moments: first those that must be told, then those with the highest weight. Repeated

@@ -82,7 +82,7 @@ impl<'a> Scale<'a> {
         let rank = |index: &usize| {
             let is_latest = index + LATEST >= self.moments.len();
             let moment = &self.moments[*index];
-            (index + 1 == passed, is_latest, is_fault(moment), moment.weight())
+            (index + 1 == passed, is_latest, moment.is_fault(), moment.weight())
         };
         let indexes: Vec<usize> = (0..self.moments.len()).collect();
         let (earlier, latest) = indexes.split_at(indexes.len().saturating_sub(LATEST));
@@ -110,7 +110,7 @@ impl<'a> Scale<'a> {
                 position,
                 label: fits.then(|| (moment.label().to_owned(), middle)),
                 caption: story.map(|story| story.caption.text()),
-                fault: story.is_some() && is_fault(moment),
+                fault: story.is_some() && moment.is_fault(),
                 past: index < passed,
                 now: index + 1 == passed,
             });
@@ -118,10 +118,6 @@ impl<'a> Scale<'a> {
         events.sort_by_key(|event| event.position);
         events
     }
-}
-
-fn is_fault(moment: &Moment) -> bool {
-    moment.story.as_ref().is_some_and(|story| story.caption.fault)
 }
 
 #[cfg(test)]

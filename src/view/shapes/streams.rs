@@ -97,7 +97,12 @@ fn line(line: &StreamLine) -> Vec<Shape> {
 fn card(card: &Card) -> Vec<Shape> {
     let mut shapes: Vec<Shape> = Vec::new();
     for row in &card.rows {
-        shapes.extend(row.words.iter().map(Shape::label));
+        let words = row.words.iter().map(Shape::label);
+        match &row.meta {
+            Some(meta) => shapes
+                .push(Shape::group("object-row").attr("data-entity", meta.id()).children(words)),
+            None => shapes.extend(words),
+        }
         shapes.extend(row.lost.map(|Point { x, y }| {
             let cross = format!("M{} {}l6 6m0-6l-6 6", px(x - 3.0), px(y - 3.0));
             let plate = Shape::circle(Point::new(x, y), 5.5).attr("class", "lost__plate");

@@ -31,6 +31,8 @@ const BAR: f64 = 26.0;
 const TIME: f64 = 44.0;
 /// The least width of a value.
 const VALUE: f64 = 44.0;
+/// The least room for a key's cells at which the words "rev" and "value" are written too.
+const NAMED: f64 = 125.0;
 /// The length of the unique id of an upload.
 const NUID: usize = 22;
 
@@ -65,6 +67,8 @@ struct Draft {
     /// The value, or a description.
     note: String,
     quiet: bool,
+    /// For an object: the sequence of its meta message.
+    meta: Option<u64>,
     /// The applications whose updates of it were refused.
     lost: Option<String>,
     expires: Option<(u64, Time, Span)>,
@@ -188,7 +192,8 @@ fn bucket(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draf
                 _ => told::state(last).to_owned(),
             }),
             quiet: !key.is_live(),
-            lost: (!lost.is_empty()).then(|| format!("{} lost", lost.join(", "))),
+            meta: None,
+            lost: (!lost.is_empty()).then(|| format!("{} too late", lost.join(", "))),
             expires: last.and_then(|last| {
                 let (at, span) = last.expires(stream.config())?;
                 Some((last.number(), at, span))
@@ -222,16 +227,9 @@ fn store(names: Names<'_>, stream: &Stream) -> Vec<Draft> {
                 (_, true) => "deleted".to_owned(),
                 (Some(to), _) => format!("→ {}", told::link(to)),
                 _ if object.is_broken() => "damaged".to_owned(),
-                _ => {
-                    let pairs =
-                        object.info.metadata.iter().map(|(name, value)| format!("{name}={value}"));
-                    let pairs = pairs.map(|pair| escaped(pair.as_bytes(), 40)).take(4);
-                    std::iter::once(size(object.info.size))
-                        .chain(pairs)
-                        .collect::<Vec<_>>()
-                        .join(" · ")
-                }
+                _ => size_and_metadata(&object.info),
             },
+            meta: Some(object.meta.seq),
             quiet: object.info.deleted,
             ..Draft::default()
         }
@@ -256,6 +254,13 @@ fn store(names: Names<'_>, stream: &Stream) -> Vec<Draft> {
     // Orphaned chunks, which may have to be deleted, come first, so that they always have a row.
     let (orphans, uploads): (Vec<Draft>, Vec<Draft>) = orphans.partition(|draft| draft.quiet);
     orphans.into_iter().chain(objects).chain(uploads).collect()
+}
+
+/// Returns an object's note: "512.0 KiB · owner=ana".
+fn size_and_metadata(info: &object::ObjectInfo) -> String {
+    let pair = |(name, value)| escaped(format!("{name}={value}").as_bytes(), 60);
+    let pairs = told::metadata(info).into_iter().map(pair);
+    std::iter::once(size(info.size)).chain(pairs).collect::<Vec<_>>().join(" · ")
 }
 
 /// Returns the time at which the upload began that an app is working on, if there is one.
@@ -286,7 +291,7 @@ fn place(
     draft: &Draft,
     drawn: &mut CardDrawing,
 ) {
-    let mut row = CardRow::default();
+    let mut row = CardRow { meta: draft.meta.map(|seq| message(owner, seq)), ..CardRow::default() };
     let style = TextStyle::SmallMono;
     let name_w = (slot.w * 0.3).min(100.0).max(longest.min(slot.w * 0.5));
     let tone = if draft.cells.is_empty() { Token::Faint } else { Token::Text };
@@ -299,15 +304,22 @@ fn place(
     }
     let (mut x, first) = (slot.x + name_w + 6.0, drawn.cells.len());
     let width = |text: &str| (TextStyle::Mono.width(text) + 8.0).max(20.0);
-    let room = right - x - VALUE;
+    let mut room = right - x - VALUE;
+    let spaced = |text: &str| style.width(text) + 5.0;
+    let say = |text: &str, x: &mut f64, row: &mut CardRow| {
+        row.words.push(words(text, slot, *x, Anchor::Start, Token::Muted));
+        *x += spaced(text);
+    };
+    // Revisions and values can both be numbers.
+    let is_named = draft.newest && room >= NAMED;
+    if is_named {
+        say("rev", &mut x, &mut row);
+        room -= spaced("rev") + spaced("value");
+    }
     let (from, to) = fitting(&draft.cells, room, draft.newest, width);
     let is_end_shown = !draft.newest && to < draft.cells.len();
     let left_out = draft.cells.len() - (to - from) - usize::from(is_end_shown);
-    let say_left_out = |x: &mut f64, row: &mut CardRow| {
-        let text = format!("+{left_out}");
-        row.words.push(words(&text, slot, *x, Anchor::Start, Token::Muted));
-        *x += style.width(&text) + 5.0;
-    };
+    let say_left_out = |x: &mut f64, row: &mut CardRow| say(&format!("+{left_out}"), x, row);
     if left_out > 0 && draft.newest {
         say_left_out(&mut x, &mut row);
     }
@@ -326,17 +338,18 @@ fn place(
     if let (Some(lost), true) = (&draft.lost, drawn.cells.len() > first) {
         row.lost = Some(Point::new(x + 5.0, slot.centre().y));
         x += 12.0;
-        if right - x - VALUE > style.width(lost) {
+        if right - x - VALUE - spaced("value") > style.width(lost) {
             row.words.push(words(lost, slot, right, Anchor::End, Token::Fault));
             right -= style.width(lost) + 8.0;
         }
     }
     let tone = if draft.quiet { Token::Muted } else { Token::Text };
-    // After the numbers of revisions, a bare number looks like one more.
-    let named = Some(format!("value {}", draft.note))
-        .filter(|named| draft.note.parse::<i64>().is_ok() && style.width(named) <= right - x - 6.0);
-    let note = named.unwrap_or_else(|| fit(&draft.note, style, right - x - 6.0));
-    row.words.push(words(&note, slot, x + 5.0, Anchor::Start, tone));
+    x += 5.0;
+    if is_named && !draft.quiet {
+        say("value", &mut x, &mut row);
+    }
+    let note = fit(&draft.note, style, right - x - 1.0);
+    row.words.push(words(&note, slot, x, Anchor::Start, tone));
     drawn.said.push_str(&format!("; {}: {}", draft.name, draft.note));
     if let Some(lost) = &draft.lost {
         drawn.said.push_str(&format!(", {lost}"));

@@ -44,7 +44,8 @@ static KV_APP: &[(&[Job], Entry<KvApp>)] = &[
             "safe",
             "Safe update",
             KnobKind::Switch,
-            "On: it uses update, which fails if the key has changed. Off: it uses put.",
+            "On: it uses update, which is rejected if the key has changed since it was read. Off: it uses \
+             put, which can overwrite another app's write.",
             safe
         ),
     ),

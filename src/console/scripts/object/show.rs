@@ -53,6 +53,9 @@ pub(super) fn object(info: &ObjectInfo, at: Time) -> Vec<String> {
     for (n, (name, value)) in info.header_lines().into_iter().enumerate() {
         block.row(if n == 0 { "Headers" } else { "" }, format!("{name}: {value}"));
     }
+    for (n, (name, value)) in info.metadata.iter().enumerate() {
+        block.row(if n == 0 { "Metadata" } else { "" }, format!("{name}: {value}"));
+    }
     block.lines()
 }
 

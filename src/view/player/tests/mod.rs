@@ -2,6 +2,7 @@
 
 mod actions;
 mod apps;
+mod buckets;
 mod labels;
 mod lessons;
 mod long_run;

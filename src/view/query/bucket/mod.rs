@@ -7,7 +7,7 @@ mod tests;
 mod watchers;
 
 use crate::client::kv::Operation;
-use crate::client::object::Link;
+use crate::client::object::{Link, ObjectInfo};
 use crate::world::bucket::Revision;
 
 pub use losses::Loss;
@@ -33,6 +33,14 @@ pub fn state(revision: &Revision) -> &'static str {
         (Operation::Purge, true) => "expired",
         (Operation::Delete, true) => "removed",
     }
+}
+
+/// Returns what an application has said about an object, as names and values: its metadata, its headers, and
+/// its description unless that is empty.
+pub fn metadata(info: &ObjectInfo) -> Vec<(String, String)> {
+    let description = info.description.clone().filter(|text| !text.is_empty());
+    let pairs = info.metadata.clone().into_iter().chain(info.header_lines());
+    pairs.chain(description.map(|text| ("description".to_owned(), text))).collect()
 }
 
 /// Returns the target of a link: `store/object`, or a whole store.
