@@ -124,18 +124,23 @@ async function hour() {
   }
   await rest(page);
   const speed = Math.round(HOUR / (await metrics()).ScriptDuration / 1000);
-  const clock = (await page.getByTestId("clock").innerText()).replace(/\s/g, "");
-  console.log(`the engine, with history and hops: ${speed},000 steps/s, up to ${clock}`);
+  const clock = async () => (await page.getByTestId("clock").innerText()).replace(/\s/g, "");
+  console.log(`the engine, with history and hops: ${speed},000 steps/s, up to ${await clock()}`);
   await memory("after an hour");
   await play(page, "clock-1");
   await measureFrames("at clock 1x, after an hour", opened);
   await page.getByTestId("play").click();
   await rest(page);
-  const before = await metrics();
-  await page.getByTestId("scrub").click();
-  await rest(page);
-  const seconds = (await metrics()).ScriptDuration - before.ScriptDuration;
-  console.log(`going back by half an hour: ${seconds.toFixed(1)} s`);
+  // The timeline counts moments, not time: go back along it until the clock has left the hour's end.
+  for (let place = 990; place >= 0; place -= 10) {
+    const before = await metrics();
+    await page.getByTestId("scrub").fill(String(place));
+    await rest(page);
+    const seconds = (await metrics()).ScriptDuration - before.ScriptDuration;
+    if (!/^[0-4]\d:/.test(await clock())) continue;
+    console.log(`going back to ${await clock()}: ${seconds.toFixed(1)} s`);
+    break;
+  }
   await memory("after that");
   await opened.close();
 }
