@@ -40,7 +40,7 @@ const ROOMY: f64 = 430.0;
 /// A stage is flat if it is at least this wide, and too low for apps, servers and a tape below each other.
 const FLAT: (f64, f64) = (800.0, 2.0 * EDGE + PILL + STRIP + HEAD + SERVERS + PITCH);
 /// The part of a panel's width that its servers take on a flat stage.
-const SERVERS_SHARE: f64 = 0.36;
+const SERVERS_SHARE: f64 = 0.33;
 /// The least width of a panel.
 const NARROWEST: f64 = 212.0;
 /// The distance between two rows of panels.
