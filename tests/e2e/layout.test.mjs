@@ -104,6 +104,19 @@ for (const [width, height] of SIZES.slice(1, 3)) {
   }, { query: "?scene=config-bucket", ...at(width, height) });
 }
 
+journey("the stage makes room for the inspector with the first action, not before", async (page) => {
+  const stage = page.locator("#stage");
+  const whole = await stage.boundingBox();
+  await select(page, '[aria-label^="server n1,"]');
+  assert.deepEqual(await stage.boundingBox(), whole);
+  await button(inspector(page), "Kill n1").click();
+  await rest(page);
+  assert.ok(!overlap(await stage.boundingBox(), await inspector(page).boundingBox()));
+  await button(inspector(page), "Close").click();
+  await drawn(page);
+  assert.deepEqual(await stage.boundingBox(), whole);
+}, at(1280, 720));
+
 journey("the menu Faults restarts a server that it has killed", async (page) => {
   for (const action of ["Kill n1", "Restart n1"]) {
     await fault(page, action, "us-east/n1");

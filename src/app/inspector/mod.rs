@@ -186,7 +186,13 @@ fn buttons(player: PlayerHandle, actions: Vec<Action>) -> impl IntoView {
             let icon = Icon::of_action(action.kind);
             let input = action.input;
             view! {
-                <button type="button" class="btn" class:danger=action.fault on:click=move |_| player.apply_input(input.clone())>
+                <button
+                    type="button"
+                    class="btn"
+                    class:danger=action.fault
+                    data-acts=""
+                    on:click=move |_| player.apply_input(input.clone())
+                >
                     {icon.view()}
                     <span>{action.label}</span>
                 </button>

@@ -1,5 +1,6 @@
 //! The panel over one side of the stage, with the inspector or the form of an action. It lies over the stage,
-//! so that nothing moves when it opens, and keeps away from the selected thing.
+//! so that nothing moves when it opens, and keeps away from the selected thing. Once there is something to
+//! watch, a wide stage makes room for it.
 
 use leptos::prelude::*;
 
@@ -15,6 +16,9 @@ use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::{Overlays, focus_stage};
 use crate::app::state::panels::Panels;
 use crate::app::widgets::icon::Icon;
+
+/// The least width of a stage that makes room for the panel, in pixels.
+const WIDE: i32 = 1100;
 
 /// Measures the stage, and returns the place away from a thing on it.
 fn away_from(entity: &Entity, picture: &Stage) -> Option<Place> {
@@ -52,6 +56,21 @@ pub(crate) fn SidePanel() -> impl IntoView {
             overlays.form.set(None);
         }
     });
+    let in_lesson = move || player.model.with_untracked(|model| model.lesson.is_some());
+    // True from the first action until the inspector closes: the stage ends beside it.
+    let docked = RwSignal::new(false);
+    let dock = move || {
+        let is_wide =
+            query::<web_sys::Element>("#stage").is_some_and(|stage| stage.client_width() >= WIDE);
+        if is_wide && is_shown.get_untracked() && !in_lesson() {
+            docked.set(true);
+        }
+    };
+    Effect::new(move |_| {
+        if !is_shown.get() {
+            docked.set(false);
+        }
+    });
     let window = Memo::new(move |_| player.model.read().stage.window);
     Effect::new(move |_| {
         // On a stage of another size, things have other places.
@@ -59,6 +78,9 @@ pub(crate) fn SidePanel() -> impl IntoView {
         let Some(entity) = selection.get() else { return place.set(Place::default()) };
         // The stage is drawn first.
         let look = move || {
+            if docked.try_get_untracked() != Some(false) {
+                return;
+            }
             let found = player.model.try_with_untracked(|model| away_from(&entity, &model.stage));
             if let Some(found) = found.flatten() {
                 place.try_set(found);
@@ -66,21 +88,28 @@ pub(crate) fn SidePanel() -> impl IntoView {
         };
         request_animation_frame(move || request_animation_frame(look));
     });
-    let in_lesson = move || player.model.with_untracked(|model| model.lesson.is_some());
-    // A lesson is about what an action does to the stage, which the panel would hide.
+    // The panel would hide what an action does. Beside a lesson, the stage has no room to give.
     let on_click = move |event: web_sys::MouseEvent| {
-        if in_lesson() && closest(&event, ".insp__actions button, .insp__faults button").is_some() {
+        if closest(&event, "[data-acts]").is_none() {
+            return;
+        }
+        if in_lesson() {
             player.select(None);
             focus_stage();
         }
+        dock();
     };
     // In a narrow window, the panel covers a lesson's text. It closes when the lesson has more to say.
     let covers_text = move || screen.is_narrow() && in_lesson();
     let playing = Memo::new(move |_| player.model.read().playback.playing);
     Effect::new(move |_| {
-        if playing.get() && covers_text() && player.selection().is_some() {
+        if !playing.get() {
+            return;
+        }
+        if covers_text() && player.selection().is_some() {
             player.select(None);
         }
+        dock();
     });
     let close = move |_| {
         player.select(None);
@@ -101,6 +130,7 @@ pub(crate) fn SidePanel() -> impl IntoView {
         <div
             class="side"
             class:left=move || place.get().left
+            class:docked=docked
             class:top=move || place.get().top
             style=("--room", move || format!("{}px", place.get().room))
             style=("--below", move || format!("{}px", place.get().below))
