@@ -31,8 +31,6 @@ pub(super) struct ClusterSlots {
     pub(super) folded: Option<bool>,
     /// True if it is linked to all other clusters.
     pub(super) hub: bool,
-    /// True if it was drawn as a summary last.
-    drawn_folded: bool,
 }
 
 /// A row of a card: the place of a key or an object.
@@ -85,13 +83,6 @@ impl Slots {
     pub fn fold(&mut self, cluster: usize, folded: bool) {
         if let Some(cluster) = self.clusters.get_mut(cluster) {
             cluster.folded = Some(folded);
-        }
-    }
-
-    /// Remembers which clusters are drawn as summaries.
-    pub fn record_folds(&mut self, layout: &super::Layout) {
-        for (cluster, drawn) in self.clusters.iter_mut().zip(&layout.clusters) {
-            cluster.drawn_folded = drawn.folded;
         }
     }
 

@@ -94,7 +94,6 @@ pub fn build(
     if cards.iter().any(|card| card.is_crowded) {
         layout = Layout::new(places, hints);
     }
-    places.record_folds(&layout);
     let selected = Related::new(world, selection);
     let mut pointed = Related::new(world, hover);
     pointed.add_traced(names);
