@@ -48,7 +48,7 @@ pub(crate) fn RunSwitch() -> impl IntoView {
         <div class="run-switch">
             {runs}
             <button type="button" class="btn ghost" on:click=end>
-                {move || if names.read().is_some() { "End comparison" } else { "Back to your own run" }}
+                {move || if names.read().is_some() { "End comparison" } else { "Back to the original" }}
             </button>
         </div>
     }

@@ -40,7 +40,7 @@ const FEW_STREAMS: usize = 3;
 
 /// The geometry of the stage.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct Layout {
+pub(super) struct Layout {
     /// The whole picture; at least as large as the window.
     pub view: Rect,
     /// The stage's element, in the picture's units.
@@ -51,7 +51,7 @@ pub struct Layout {
 
 /// The geometry of a cluster.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct ClusterLayout {
+pub(super) struct ClusterLayout {
     /// Its panel.
     pub panel: Rect,
     /// True if it is a summary: then its tapes are single lines, and its apps only names.
@@ -76,7 +76,7 @@ pub struct ClusterLayout {
 
 impl Layout {
     /// Computes the layout.
-    pub fn new(places: &Slots, hints: LayoutHints) -> Self {
+    pub(super) fn new(places: &Slots, hints: LayoutHints) -> Self {
         let stage = Rect::new(0.0, 0.0, hints.width.max(1.0), hints.height.max(1.0));
         let all: Vec<&ClusterSlots> = places.clusters.iter().collect();
         let foldable = all.len() > 1;

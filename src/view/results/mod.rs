@@ -33,6 +33,8 @@ pub struct Runs {
     pub cursor: Time,
     /// The latest time that the run on the stage has reached.
     pub reached: Time,
+    /// True if the run on the stage has a key-value bucket.
+    pub has_bucket: bool,
 }
 
 /// A row of the table of counts.
@@ -108,6 +110,12 @@ impl Runs {
         let parts: Vec<String> =
             [format!("{lost} lost, {twice} stored twice")].into_iter().chain(others).collect();
         (results.count(Count::Published) > 0).then(|| parts.join(", "))
+    }
+
+    /// Returns what the headline does not count, where a user may expect it to.
+    pub fn headline_note(&self) -> Option<&'static str> {
+        let note = "A lost update is not a lost message: the bucket stores both puts. The timeline marks it.";
+        self.headline().filter(|_| self.has_bucket).map(|_| note)
     }
 
     /// Returns the charts that have something to show. Those in which two runs differ most come first,

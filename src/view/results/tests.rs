@@ -29,7 +29,13 @@ fn publish(world: &mut World) {
 
 fn runs(worlds: &[(&str, &World)]) -> Runs {
     let all = worlds.iter().map(|(name, world)| ((*name).to_owned(), world.results())).collect();
-    Runs { all, on_stage: 0, cursor: worlds[0].1.now(), reached: worlds[0].1.now() }
+    Runs {
+        all,
+        on_stage: 0,
+        cursor: worlds[0].1.now(),
+        reached: worlds[0].1.now(),
+        has_bucket: false,
+    }
 }
 
 #[test]

@@ -68,10 +68,7 @@ const ANSWERS: &[(&str, &str)] = &[
         "quorum-lost",
         "With R2, 1 message is left without an answer (originally none), and ORDERS ends",
     ),
-    (
-        "worker-dies",
-        "With an ack wait of 5 s, the counts are the same, but it is all over after 7 s",
-    ),
+    ("worker-dies", "With an ack wait of 5 s, the counts are the same, but the run takes 7 s"),
 ];
 
 #[test]

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::kernel::Time;
 use crate::view::results::Runs;
 use crate::view::what_if::{PairModel, WhatIf};
+use crate::world::bucket::BucketKind;
 
 use super::{PlayerHandle, PlayerState};
 
@@ -17,7 +18,15 @@ impl PlayerHandle {
                 Some(pair) => pair.map(|(name, results)| (name.to_owned(), results.clone())).into(),
                 None => vec![("this run".to_owned(), player.world().results())],
             };
-            Runs { all, on_stage, cursor: player.world().now(), reached: player.reached() }
+            let is_bucket = |name| matches!(BucketKind::of_name(name), Some(BucketKind::Bucket(_)));
+            let has_bucket = player.world().streams().iter().any(|stream| is_bucket(stream.name));
+            Runs {
+                all,
+                on_stage,
+                cursor: player.world().now(),
+                reached: player.reached(),
+                has_bucket,
+            }
         })
     }
 

@@ -16,7 +16,7 @@ const DEFAULT: Span = Span::secs(30);
 pub(super) static ACK_WAIT: ChangeKind = ChangeKind {
     name: "ack_wait",
     title: "Ack wait",
-    caveat: "",
+    caveat: |_| "",
     ready: &[Span::secs(1).0, Span::secs(5).0, DEFAULT.0],
     format: |value| Span(value).to_string(),
     label: |value| format!("with an ack wait of {}", Span(value)),

@@ -13,7 +13,7 @@ use super::plan::Plan;
 pub(super) static FAULT: ChangeKind = ChangeKind {
     name: "fault",
     title: "Fault",
-    caveat: "",
+    caveat: |_| "",
     ready: &[0],
     format: |value| if value == 0 { "left out" } else { "" }.to_owned(),
     label: |_| "without the fault".to_owned(),

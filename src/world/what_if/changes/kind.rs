@@ -18,8 +18,8 @@ pub struct ChangeKind {
     pub name: &'static str,
     /// Its title in the menu.
     pub title: &'static str,
-    /// What the simulation leaves out of its effects, in a sentence or two; empty if nothing.
-    pub(super) caveat: &'static str,
+    /// Returns what one must know to read the results of a value, in a sentence or two; empty if nothing.
+    pub(super) caveat: fn(u64) -> &'static str,
     /// The values that the menu offers.
     pub(super) ready: &'static [u64],
     /// Returns a value in a word or two: "R1".

@@ -14,7 +14,7 @@ use super::plan::Plan;
 pub(super) static LATENCY: ChangeKind = ChangeKind {
     name: "latency",
     title: "Latency",
-    caveat: "",
+    caveat: |_| "",
     ready: &[Span::millis(5).0, Span::millis(50).0, Span::millis(500).0],
     format: |value| Span(value).to_string(),
     label: |value| format!("with {}", Span(value)),

@@ -11,7 +11,7 @@ const HEADER: &str = "Nats-Msg-Id";
 pub(super) static MESSAGE_IDS: ChangeKind = ChangeKind {
     name: "message_ids",
     title: "Message IDs",
-    caveat: "",
+    caveat: |_| "",
     ready: &[1, 0],
     format: |value| if value == 1 { "on" } else { "off" }.to_owned(),
     label: |value| if value == 1 { "with message IDs" } else { "without message IDs" }.to_owned(),

@@ -124,9 +124,9 @@ impl Change {
         kind.map_or_else(String::new, |kind| format!("{} ({subject})", kind.title))
     }
 
-    /// Returns what the simulation leaves out of its effects; empty if nothing.
+    /// Returns what one must know to read its results; empty if nothing.
     pub fn caveat(&self) -> &'static str {
-        self.row().map_or("", |kind| kind.caveat)
+        self.row().map_or("", |kind| (kind.caveat)(self.value))
     }
 
     /// Changes the plan of a run. Returns the inputs that had set another value on purpose.

@@ -12,7 +12,12 @@ use super::plan::{Plan, api_subject, edit_body};
 pub(super) static REPLICAS: ChangeKind = ChangeKind {
     name: "replicas",
     title: "Replicas",
-    caveat: "",
+    caveat: |replicas| match replicas {
+        1 => {
+            "With one replica, an ack waits for no copy. So it can come before a fault that would stop it."
+        }
+        _ => "",
+    },
     ready: &[1, 2, 3, 4, 5],
     format: |replicas| format!("R{replicas}"),
     label: |replicas| format!("with R{replicas}"),
@@ -32,7 +37,7 @@ pub(super) static REPLICAS: ChangeKind = ChangeKind {
 pub(super) static STORAGE: ChangeKind = ChangeKind {
     name: "storage",
     title: "Storage",
-    caveat: "",
+    caveat: |_| "",
     ready: &[0, 1],
     format: |value| storage_name(value == 1).to_owned(),
     label: |value| format!("with {} storage", storage_name(value == 1)),

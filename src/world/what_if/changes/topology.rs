@@ -12,7 +12,7 @@ use super::streams::for_each_stream;
 pub(super) static SYNC_INTERVAL: ChangeKind = ChangeKind {
     name: "sync_interval",
     title: "sync_interval",
-    caveat: "Here a flush takes no time. On a real disk, frequent flushes slow publishers down.",
+    caveat: |_| "Here a flush takes no time. On a real disk, frequent flushes slow publishers down.",
     ready: &[0, Span::secs(1).0, Span::secs(120).0],
     format: interval,
     label: |value| format!("with sync_interval {}", interval(value)),
@@ -29,7 +29,7 @@ pub(super) static SYNC_INTERVAL: ChangeKind = ChangeKind {
 pub(super) static SEED: ChangeKind = ChangeKind {
     name: "seed",
     title: "Seed",
-    caveat: "",
+    caveat: |_| "",
     ready: &[],
     format: |seed| seed.to_string(),
     label: |seed| format!("with seed {seed}"),
