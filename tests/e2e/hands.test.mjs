@@ -172,7 +172,8 @@ for (const [size, viewport] of Object.entries(SIZES)) {
       return { x, y };
     });
     await drag(page, from, { x: from.x + 60, y: from.y });
-    await page.locator(".link.selected").waitFor();
+    // A level line has no height, which Playwright takes for hidden.
+    await page.locator(".link.selected").waitFor({ state: "attached" });
     assert.match(await said(page), /link .* --latency/);
   }, regions);
 
