@@ -1,0 +1,82 @@
+// The types of embed.js, and of the messages between a page and an embedded Windtunnel.
+
+/** What every message has. A reply repeats the `id` of its request. */
+export interface Envelope {
+  windtunnel: 1;
+  id?: string | number;
+}
+
+export type Theme = "light" | "dark" | "auto";
+
+/** Something to show: by its name, as a link from Share, or as the text of a lesson. */
+export type Content =
+  | { lesson: string }
+  | { scene: string }
+  | { demo: string }
+  | { link: string }
+  | { markdown: string };
+
+/** A message to the frame. Only `getState` has a reply, unless something is wrong. */
+export type Request = Envelope & (
+  | { type: "play" }
+  | { type: "pause" }
+  | { type: "step"; step?: number }
+  | ({ type: "open" } & Content)
+  | { type: "theme"; theme: Theme }
+  | { type: "getState" }
+  | { type: "setState"; state: string }
+);
+
+/** A message from the frame. Steps count from 1. */
+export type Report = Envelope & (
+  /** The frame listens. It says so again, with `started`, when its engine runs. */
+  | { type: "ready"; started: boolean }
+  /** A step of a lesson is shown. */
+  | { type: "step"; lesson: string; step: number; of: number; title: string }
+  /** The learner has answered a question for the first time. */
+  | { type: "answered"; lesson: string; step: number; correct: boolean }
+  /** The learner is at the end. The score counts first answers, of all the lesson's questions. */
+  | { type: "completed"; lesson: string; score: { correct: number; of: number } }
+  /** The height in pixels that suits the frame's width. */
+  | { type: "height"; height: number }
+  /** What `setState` needs to continue here: at most 4,096 characters, safe in a URL. */
+  | { type: "state"; state: string }
+  /** A message was refused and has changed nothing, or the frame cannot start. */
+  | { type: "error"; message: string }
+);
+
+/** The events of the element. They bubble, and their `detail` is the message. */
+export type WindTunnelEventMap = {
+  [R in Exclude<Report, { type: "height" }> as `windtunnel-${R["type"]}`]: CustomEvent<R>;
+};
+
+/**
+ * `<wind-tunnel lesson="3-a-worker-dies">`. Its attributes:
+ *
+ * - `lesson`, `scene`, `demo`, `link` or `src` (a Markdown file of your own): what it shows.
+ * - `theme`: `light` or `dark`. Without it, the frame follows the page.
+ * - `panels`: `none`, or some of `results,sequence,wire,console,legend`.
+ * - `start="auto"` loads the engine at once, and `present="1"` opens the mode for talks.
+ * - `title`: the frame's name for screen readers.
+ *
+ * A `height` in your style sheet wins over its own. Its methods may be called before the frame has loaded.
+ */
+export interface WindTunnelElement extends HTMLElement {
+  play(): void;
+  pause(): void;
+  /** Goes to a step of the lesson; without one, to the next moment. */
+  step(step?: number): void;
+  open(content: Content): void;
+  /** Sets the attribute `theme`. */
+  setTheme(theme: Theme): void;
+  getState(): Promise<string>;
+  /** Continues from a state of the same lesson or scene. An empty one begins anew. */
+  setState(state: string): void;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    "wind-tunnel": WindTunnelElement;
+  }
+  interface GlobalEventHandlersEventMap extends WindTunnelEventMap {}
+}

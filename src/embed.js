@@ -1,0 +1,251 @@
+// The element <wind-tunnel>, for course pages: a frame with a lesson, scene or demonstration that sets its
+// own height, follows the page's dark mode and fires DOM events. embed.d.ts describes it.
+// It loads as a classic script or as a module, and needs nothing inline, so it suits a strict policy.
+
+(() => {
+  if (!globalThis.customElements || customElements.get("wind-tunnel")) return;
+
+  // A module has no current script, and a classic script may not mention import.meta.
+  const SITE = document.currentScript?.src || /\bhttps?:\/\/.+?(?=:\d+:\d+)/.exec(new Error().stack)?.[0];
+  /** The attributes that choose the frame's address. */
+  const CONTENT = ["lesson", "scene", "demo", "link", "src", "panels", "start", "present"];
+  /** The time that a loaded frame has to say that it is ours, in milliseconds. */
+  const PATIENCE_MS = 3000;
+  const STYLE = `
+    :host { display: block; width: 100% }
+    :host([hidden]), [hidden] { display: none }
+    iframe { width: 100%; height: 100%; border: 0; border-radius: inherit; vertical-align: top }
+    p { margin: 0; padding: 1em; border: 1px solid; white-space: pre-line; overflow-wrap: anywhere }`;
+
+  /** The switches of MkDocs Material; Docusaurus and Sphinx themes; Bootstrap; mdBook and others. */
+  const SWITCHES = {
+    dark: `[data-md-color-scheme=slate], [data-theme=dark], [data-bs-theme=dark],
+      html:is(.coal, .navy, .ayu, .dark), body.dark`,
+    light: `[data-md-color-scheme=default], [data-theme=light], [data-bs-theme=light],
+      html:is(.light, .rust), body.light`,
+  };
+  const prefersDark = matchMedia("(prefers-color-scheme: dark)");
+
+  /** Returns the theme of the page around an element: by its switch, its color-scheme, or the system's. */
+  function themeAround(element) {
+    const switched = element.closest(`${SWITCHES.dark}, ${SWITCHES.light}`);
+    if (switched) return switched.matches(SWITCHES.dark) ? "dark" : "light";
+    const declared = getComputedStyle(element).colorScheme.replace("normal", "")
+      || (document.querySelector("meta[name=color-scheme]")?.content ?? "");
+    const schemes = ["dark", "light"].filter((scheme) => declared.includes(scheme));
+    if (schemes.length === 1) return schemes[0];
+    return prefersDark.matches ? "dark" : "light";
+  }
+
+  /** Returns the text of a lesson on the host's site, or throws what its author should do. */
+  async function fetchLesson(src) {
+    const url = new URL(src, document.baseURI);
+    const error = (why) => new Error(`The lesson ${url} cannot be loaded. ${why}`);
+    if (url.protocol === "file:") {
+      throw error("Browsers do not let a page read files. Serve the folder: python3 -m http.server");
+    }
+    const response = await fetch(url).catch(() => {
+      throw error("Check the connection. A file on another site needs CORS headers.");
+    });
+    if (!response.ok) throw error(`The server answers ${response.status}. Check the path in src.`);
+    const text = await response.text();
+    if (!/^\s*<(!doctype|html)/i.test(text)) return text;
+    throw error("It is a web page, not Markdown. If your site converts .md files, name it .txt.");
+  }
+
+  class WindTunnel extends HTMLElement {
+    static observedAttributes = [...CONTENT, "theme", "title"];
+
+    #size = new CSSStyleSheet();
+    #switches = new MutationObserver(() => this.#sendTheme());
+    /** Ends all listening when the element leaves the page. */
+    #connection;
+    #frame;
+    /** The message that opens the lesson of `src`, once it is fetched. */
+    #lesson;
+    /** True once the frame listens, and once it has all it needs for the host's messages. */
+    #isHeard = false;
+    #isReady = false;
+    #outbox = [];
+    /** The calls of getState that wait for their reply, by id. */
+    #asked = new Map();
+    #ids = 0;
+    #theme;
+
+    constructor() {
+      super();
+      const style = new CSSStyleSheet();
+      style.replaceSync(STYLE);
+      this.attachShadow({ mode: "open" }).adoptedStyleSheets = [style, this.#size];
+    }
+
+    connectedCallback() {
+      this.#connection = new AbortController();
+      const { signal } = this.#connection;
+      addEventListener("message", (event) => this.#receive(event), { signal });
+      prefersDark.addEventListener("change", () => this.#sendTheme(), { signal });
+      for (let around = this; around; around = around.parentElement) {
+        this.#switches.observe(around, { attributes: true });
+      }
+      this.#render();
+    }
+
+    disconnectedCallback() {
+      this.#connection.abort();
+      this.#switches.disconnect();
+      this.#clear("The element has left the page.");
+      this.#connection = undefined;
+    }
+
+    attributeChangedCallback(name, before, now) {
+      if (!this.#connection || before === now) return;
+      if (CONTENT.includes(name)) this.#render();
+      else if (this.#frame) this.#frame.title = this.#title();
+    }
+
+    play() { this.#send({ type: "play" }); }
+    pause() { this.#send({ type: "pause" }); }
+    step(step) { this.#send({ type: "step", step }); }
+    open(what) { this.#send({ ...what, type: "open" }); }
+    setTheme(theme) { this.setAttribute("theme", theme); }
+    setState(state) { this.#send({ type: "setState", state }); }
+
+    getState() {
+      const id = ++this.#ids;
+      this.#send({ type: "getState", id });
+      return new Promise((resolve, reject) => this.#asked.set(id, { resolve, reject }));
+    }
+
+    /** Shows a new frame. A new address for the old one would add to the page's history. */
+    #render() {
+      if (this.#frame) this.#clear("The element shows something else now.");
+      const frame = (this.#frame = document.createElement("iframe"));
+      this.#theme = this.#wantedTheme();
+      // The frame keeps its step under this name.
+      const place = [...document.querySelectorAll("wind-tunnel")].indexOf(this);
+      const src = this.getAttribute("src");
+      frame.name = `${location.pathname} ${this.id || place} ${src ?? ""}`;
+      frame.title = this.#title();
+      frame.loading = this.#outbox.length > 0 ? "eager" : "lazy";
+      frame.allow = "fullscreen; clipboard-write";
+      frame.src = this.#address();
+      const check = () => {
+        if (frame !== this.#frame || this.#isHeard) return;
+        this.#fail(`Windtunnel does not answer at ${frame.src.split("?")[0]}. Check the name in this `
+          + "element, and that this page's Content-Security-Policy allows that site in frame-src.");
+      };
+      frame.addEventListener("load", () => setTimeout(check, PATIENCE_MS));
+      this.#setHeight(520);
+      this.shadowRoot.replaceChildren(frame);
+      if (src === null) return;
+      fetchLesson(src).then(
+        (markdown) => {
+          if (frame !== this.#frame) return;
+          this.#lesson = { type: "open", markdown, id: "src" };
+          this.#begin();
+        },
+        (error) => frame === this.#frame && this.#fail(error.message),
+      );
+    }
+
+    #clear(why) {
+      for (const { reject } of this.#asked.values()) reject(new Error(why));
+      this.#asked.clear();
+      this.#outbox = [];
+      this.#frame = this.#lesson = undefined;
+      this.#isHeard = this.#isReady = false;
+      this.shadowRoot.replaceChildren();
+    }
+
+    /** Shows an error in place of the frame, and fires it. */
+    #fail(message) {
+      this.#clear(message);
+      const alert = document.createElement("p");
+      alert.setAttribute("role", "alert");
+      alert.textContent = message;
+      this.#size.replaceSync("");
+      this.shadowRoot.append(alert);
+      this.#fire({ windtunnel: 1, type: "error", message });
+    }
+
+    #address() {
+      // A link is a whole address from Share, or only what follows its "s=".
+      const link = this.getAttribute("link");
+      const kind = ["lesson", "demo", "scene"].find((kind) => this.hasAttribute(kind));
+      const name = kind && encodeURIComponent(this.getAttribute(kind).replace(/\.md$/, ""));
+      const linked = /\b(lesson|demo|scene)-[\w-]+\.html/.exec(link)?.[0];
+      const page = kind ? `${kind}-${name}.html` : (linked ?? "embed.html");
+      const url = new URL(this.hasAttribute("src") ? "embed.html" : page, SITE);
+      url.search = new URLSearchParams({ embed: 1, theme: this.#theme });
+      for (const option of ["panels", "start", "present"]) {
+        if (this.hasAttribute(option)) url.searchParams.set(option, this.getAttribute(option));
+      }
+      if (link) url.hash = link.includes("#") ? link.split("#")[1] : `s=${link.split(/[?&]s=/).at(-1)}`;
+      return url;
+    }
+
+    #title() {
+      const name = ["lesson", "demo", "scene", "src"].map((kind) => this.getAttribute(kind)).find(Boolean);
+      const words = name?.replace(/^.*\/|\.\w+$/g, "").replaceAll("-", " ");
+      return this.title || `Windtunnel: ${words ?? "NATS JetStream"}`;
+    }
+
+    #wantedTheme() {
+      const theme = this.getAttribute("theme");
+      return theme === "light" || theme === "dark" ? theme : themeAround(this);
+    }
+
+    #sendTheme() {
+      const theme = this.#wantedTheme();
+      if (!this.#isHeard || theme === this.#theme) return;
+      this.#theme = theme;
+      this.#post({ type: "theme", theme });
+    }
+
+    #setHeight(height) {
+      this.#size.replaceSync(`:host { height: ${Number(height)}px }`);
+    }
+
+    #send(message) {
+      if (this.#isReady) return this.#post(message);
+      this.#outbox.push(message);
+      if (this.#frame) this.#frame.loading = "eager";
+    }
+
+    /** Posts to any origin, because in a sandboxed page the frame has none. It never leaves our site. */
+    #post(message) {
+      this.#frame.contentWindow.postMessage({ windtunnel: 1, ...message }, "*");
+    }
+
+    /** Sends what has waited, once the frame listens and the lesson of `src` is here. */
+    #begin() {
+      if (!this.#isHeard || (this.hasAttribute("src") && !this.#lesson)) return;
+      this.#isReady = true;
+      if (this.#lesson) this.#post(this.#lesson);
+      for (const message of this.#outbox.splice(0)) this.#post(message);
+    }
+
+    #receive({ source, data: message }) {
+      if (!source || source !== this.#frame?.contentWindow || message?.windtunnel !== 1) return;
+      if (message.type === "height") return this.#setHeight(message.height);
+      if (message.type === "error" && message.id === "src") return this.#fail(message.message);
+      if (message.type === "ready" && !message.started) {
+        this.#isHeard = true;
+        this.#sendTheme();
+        this.#begin();
+      }
+      const asked = this.#asked.get(message.id);
+      this.#asked.delete(message.id);
+      if (message.type === "state") asked?.resolve(message.state);
+      else asked?.reject(new Error(message.message));
+      this.#fire(message);
+    }
+
+    #fire(detail) {
+      const options = { detail, bubbles: true, composed: true };
+      this.dispatchEvent(new CustomEvent(`windtunnel-${detail.type}`, options));
+    }
+  }
+
+  customElements.define("wind-tunnel", WindTunnel);
+})();
