@@ -4,6 +4,7 @@
 mod bench;
 mod clients;
 mod conformance;
+mod hook;
 mod page;
 mod requirements;
 mod runner;
@@ -81,9 +82,9 @@ enum Task {
     /// Run one step of the tests; `test` does this in a child process
     #[command(hide = true)]
     Step { name: String },
-    /// Write the module's size into the staged index.html; Trunk calls this as a hook
+    /// Finish the site that Trunk has staged; Trunk calls this as a hook
     #[command(hide = true)]
-    WriteModuleSize,
+    FinishSite,
 }
 
 #[derive(Subcommand)]
@@ -126,7 +127,7 @@ fn run(task: Task) -> Result<()> {
             Ok(cmd!(sh, "{lesson} check {files...}").quiet().run()?)
         }
         Task::Step { name } => steps::select(&[name]).iter().try_for_each(|step| (step.run)(sh)),
-        Task::WriteModuleSize => page::write_module_size(sh),
+        Task::FinishSite => hook::finish_site(sh),
     }
 }
 

@@ -67,18 +67,6 @@ fn trunk(sh: &Shell) -> Result<Cmd<'_>> {
     Ok(cmd!(sh, "trunk --skip-version-check"))
 }
 
-/// Writes the module's size into the page that Trunk has staged. The progress bar needs it, because hosts
-/// report only the compressed size.
-pub(crate) fn write_module_size(sh: &Shell) -> Result<()> {
-    let folder = PathBuf::from(sh.var("TRUNK_STAGING_DIR")?);
-    let size = read_module(sh, &folder)?.len();
-    let index = folder.join("index.html");
-    let html = sh.read_file(&index)?;
-    let empty = r#"data-size="""#;
-    ensure!(html.contains(empty), "{} has no {empty}", index.display());
-    Ok(sh.write_file(index, html.replace(empty, &format!(r#"data-size="{size}""#)))?)
-}
-
 /// Prints the sizes of the files that every visitor loads.
 pub(crate) fn print_sizes(sh: &Shell) -> Result<()> {
     let files = sh.read_dir("dist").context("`cargo xtask build` makes dist/")?;
@@ -91,7 +79,8 @@ pub(crate) fn print_sizes(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-fn read_module(sh: &Shell, folder: &Path) -> Result<Vec<u8>> {
+/// Returns the WebAssembly module in a folder.
+pub(crate) fn read_module(sh: &Shell, folder: &Path) -> Result<Vec<u8>> {
     Ok(sh.read_binary_file(&files_ending_in(sh, folder, ".wasm")?[0])?)
 }
 

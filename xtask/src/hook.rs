@@ -1,0 +1,60 @@
+//! Trunk's hook: the steps that make a site of the files that Trunk has staged.
+
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use xshell::Shell;
+
+use crate::page::read_module;
+use crate::util::files_ending_in;
+
+/// Runs the steps. Each builds on those before it.
+pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
+    let folder = &PathBuf::from(sh.var("TRUNK_STAGING_DIR")?);
+    join_style_sheets(sh, folder)?;
+    // The progress bar needs the size, because hosts report only the compressed one.
+    fill_in(sh, folder, "data-size", &read_module(sh, folder)?.len().to_string())?;
+    list_pages(sh, folder)
+}
+
+/// Replaces the style sheets of index.html by one that contains them all, in the same order.
+fn join_style_sheets(sh: &Shell, folder: &Path) -> Result<()> {
+    let index = folder.join("index.html");
+    let html = sh.read_file(&index)?;
+    let names: Vec<&str> = html.lines().filter_map(style_sheet).collect();
+    let mut css = String::new();
+    for name in &names {
+        css += &sh.read_file(folder.join(name))?;
+        sh.remove_path(folder.join(name))?;
+    }
+    let mut hasher = DefaultHasher::new();
+    css.hash(&mut hasher);
+    let joined = format!("style-{:016x}.css", hasher.finish());
+    sh.write_file(folder.join(&joined), css)?;
+
+    let first = *names.first().context("index.html has no style sheet")?;
+    let lines = html.lines().filter(|line| style_sheet(line).is_none_or(|name| name == first));
+    Ok(sh.write_file(index, lines.collect::<Vec<_>>().join("\n").replace(first, &joined))?)
+}
+
+/// Returns the file that a line links to, if it is a style sheet for all media as Trunk writes it.
+fn style_sheet(line: &str) -> Option<&str> {
+    line.trim().strip_prefix(r#"<link rel="stylesheet" href="./"#)?.strip_suffix(r#""/>"#)
+}
+
+/// Tells index.html which other pages there are. `src/boot.js` finds the one for an old address among them.
+fn list_pages(sh: &Shell, folder: &Path) -> Result<()> {
+    let pages = files_ending_in(sh, folder, ".html")?;
+    let names: Vec<&str> = pages.iter().filter_map(|page| page.file_stem()?.to_str()).collect();
+    fill_in(sh, folder, "data-pages", &names.join(" "))
+}
+
+/// Gives a value to an attribute that `Trunk.toml` has left empty in index.html.
+fn fill_in(sh: &Shell, folder: &Path, attribute: &str, value: &str) -> Result<()> {
+    let index = folder.join("index.html");
+    let html = sh.read_file(&index)?;
+    let empty = format!(r#"{attribute}="""#);
+    ensure!(html.contains(&empty), "{} has no {empty}", index.display());
+    Ok(sh.write_file(index, html.replace(&empty, &format!(r#"{attribute}="{value}""#)))?)
+}
