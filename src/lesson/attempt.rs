@@ -1,13 +1,14 @@
 //! A learner's try at a task, played without a page: does it get a tick, is the text after the tick true, and
 //! what reason does a miss get?
 
-use crate::kernel::Span;
+use crate::kernel::{Span, Time};
 use crate::world::World;
 
 use super::autoplay::Autoplay;
+use super::budget::Budget;
 use super::check::Outcome;
 use super::compare::first_difference;
-use super::model::{ActionKind, Goal, LessonAction, PATIENCE, Part};
+use super::model::{ActionKind, Goal, LessonAction, Miss, PATIENCE, Part};
 use super::play::{LessonEvent, MissReason, Playthrough, PollResult, WaitReason};
 use super::prose::plain;
 
@@ -59,47 +60,86 @@ pub fn tasks(author: &Playthrough) -> Vec<OpenTask<'_>> {
     all
 }
 
+/// A try that is being played, one step of the engine at a time.
+#[derive(Debug)]
+pub(super) struct Try {
+    /// The learner has a console of their own, and the lesson looks at the world after every step.
+    learner: Playthrough,
+    lesson: Autoplay,
+    /// The step and item of the task.
+    place: (usize, usize),
+    began: Time,
+    /// The time for the effects of the actions …
+    patience: Span,
+    /// … and its end, once they are done.
+    end: Option<Time>,
+    budget: Budget,
+    /// The limit that it has exceeded, if any.
+    overrun: Option<String>,
+}
+
+impl Try {
+    /// Does the next thing. Returns false at the end.
+    pub(super) fn advance(&mut self) -> bool {
+        let wanted = self.lesson.poll();
+        let world = self.lesson.history().cursor();
+        let is_open = self.lesson.play().place() == self.place;
+        let goes_on = matches!(wanted, PollResult::Wait(WaitReason::Engine));
+        let next = match wanted {
+            PollResult::Apply(_) => wanted,
+            PollResult::Wait(_) => match self.learner.poll_actions(world) {
+                Some(inputs) if !inputs.is_empty() => PollResult::Apply(inputs),
+                busy => {
+                    let now = world.now();
+                    let rests = busy.is_none() || now > self.began + PATIENCE;
+                    let over =
+                        rests && (!is_open || now > *self.end.get_or_insert(now + self.patience));
+                    if over && !goes_on {
+                        return false;
+                    }
+                    PollResult::Wait(WaitReason::Engine)
+                }
+            },
+        };
+        let answered = self.budget.answer(&mut self.lesson, next);
+        self.overrun = answered.clone().err();
+        answered.unwrap_or(false)
+    }
+}
+
 impl OpenTask<'_> {
     /// Plays these actions as the learner's, and lets their effects happen.
     pub fn attempt(&self, actions: &[LessonAction]) -> Attempt {
+        self.result(&self.play_out(actions))
+    }
+
+    fn play_out(&self, actions: &[LessonAction]) -> Try {
+        let mut tried = self.begin(actions, Budget::generous());
+        while tried.advance() {}
+        tried
+    }
+
+    /// Starts to play these actions as the learner's.
+    pub(super) fn begin(&self, actions: &[LessonAction], budget: Budget) -> Try {
         let is_typed = |action: &LessonAction| matches!(action.kind, ActionKind::Type(_));
         let only_commands = !actions.is_empty() && actions.iter().all(is_typed);
-        let patience = if only_commands { AFTER_COMMAND } else { AFTER_FAULT };
-        // The learner has a console of their own, and the lesson looks at the world after every step.
         let (mut learner, mut play) = (self.play.clone(), self.play.clone());
         learner.start_actions(actions);
         play.record_attempt(self.world);
-        let mut lesson = Autoplay::from(play, self.world.clone());
-        let mut end = None;
-        loop {
-            let wanted = lesson.poll();
-            let world = lesson.history().cursor();
-            let is_open = lesson.play().place() == self.play.place();
-            let goes_on = matches!(wanted, PollResult::Wait(WaitReason::Engine));
-            let next = match wanted {
-                PollResult::Apply(_) => wanted,
-                PollResult::Wait(_) => match learner.poll_actions(world) {
-                    Some(inputs) if !inputs.is_empty() => PollResult::Apply(inputs),
-                    busy => {
-                        let rests = busy.is_none() || world.now() > self.world.now() + PATIENCE;
-                        let over = rests
-                            && (!is_open
-                                || world.now() > *end.get_or_insert(world.now() + patience));
-                        if over && !goes_on {
-                            break;
-                        }
-                        PollResult::Wait(WaitReason::Engine)
-                    }
-                },
-            };
-            if !lesson.answer(next) {
-                break;
-            }
+        Try {
+            learner,
+            lesson: Autoplay::from(play, self.world.clone()),
+            place: self.play.place(),
+            began: self.world.now(),
+            patience: if only_commands { AFTER_COMMAND } else { AFTER_FAULT },
+            end: None,
+            budget,
+            overrun: None,
         }
-        self.result(lesson.play(), lesson.history().cursor())
     }
 
-    fn result(&self, play: &Playthrough, world: &World) -> Attempt {
+    fn result(&self, tried: &Try) -> Attempt {
+        let (play, world) = (tried.lesson.play(), tried.lesson.history().cursor());
         if play.place() == self.play.place() {
             return Attempt::Missed(play.miss(world));
         }
@@ -116,24 +156,28 @@ impl OpenTask<'_> {
 
     /// Plays the example of each miss that the task states: it must get that reason, and no tick.
     pub fn check_misses(&self) -> Vec<Outcome> {
+        let misses = self.goal.misses.iter();
+        misses.map(|miss| self.judge_miss(miss, &self.play_out(&miss.example))).collect()
+    }
+
+    /// Returns whether the example of a miss, played to its end, has got that reason and no tick.
+    pub(super) fn judge_miss(&self, miss: &Miss, tried: &Try) -> Outcome {
         let at_first = self.play.miss(self.world).and_then(|reason| reason.line);
-        let outcomes = self.goal.misses.iter().map(|miss| {
-            let wrong = match self.attempt(&miss.example) {
-                _ if at_first == Some(miss.line) => {
-                    Some("this reason is given before the learner does anything".to_owned())
-                }
-                Attempt::Missed(Some(given)) if given.line == Some(miss.line) => None,
-                Attempt::Missed(Some(given)) => {
-                    Some(format!("its example gets another reason: {}", plain(&given.text)))
-                }
-                Attempt::Missed(None) => Some("its example gets no reason".to_owned()),
-                _ => Some("its example reaches the goal".to_owned()),
-            };
-            let fine = wrong.is_none();
-            let what = wrong.unwrap_or_else(|| format!("miss: {}", plain(&miss.reason)));
-            Outcome { line: miss.line, fine, what }
-        });
-        outcomes.collect()
+        let wrong = match self.result(tried) {
+            _ if tried.overrun.is_some() => tried.overrun.clone(),
+            _ if at_first == Some(miss.line) => {
+                Some("this reason is given before the learner does anything".to_owned())
+            }
+            Attempt::Missed(Some(given)) if given.line == Some(miss.line) => None,
+            Attempt::Missed(Some(given)) => {
+                Some(format!("its example gets another reason: {}", plain(&given.text)))
+            }
+            Attempt::Missed(None) => Some("its example gets no reason".to_owned()),
+            _ => Some("its example reaches the goal".to_owned()),
+        };
+        let fine = wrong.is_none();
+        let what = wrong.unwrap_or_else(|| format!("miss: {}", plain(&miss.reason)));
+        Outcome { line: miss.line, fine, what }
     }
 }
 

@@ -3,16 +3,15 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::kernel::Span;
+use crate::kernel::{Span, Time};
 use crate::world::{History, TopologyError, World};
 
 use super::autoplay::Autoplay;
-use super::model::{Goal, Lesson, Part};
+use super::budget::Budget;
+use super::model::{Lesson, Part};
 use super::play::{LessonEvent, LogEntry, Playthrough, PollResult, WaitReason};
 use super::prose::{self, Block, StyledText, Target};
 
-/// The maximum number of the engine's steps in a lesson; far more than any lesson needs.
-const BUDGET: u64 = 2_000_000;
 /// The time for which an idle learner is simulated; no goal may be reached in it.
 const IDLE: Span = Span::secs(10);
 
@@ -82,62 +81,118 @@ pub fn play_with(
     lesson: &Arc<Lesson>,
     mut at: impl FnMut(&World, &LogEntry),
 ) -> Result<CheckedLesson, TopologyError> {
-    let mut autoplay = Autoplay::new(lesson)?;
-    let mut digests = Vec::new();
-    let mut failures = Vec::new();
-    let mut waited = BTreeSet::new();
-    let begin = autoplay.history().cursor().position();
+    let world = World::new(lesson.initial_topology()?)?;
+    let mut checker = Checker::new(lesson, world, Budget::generous());
     loop {
-        let next = autoplay.poll();
-        let (play, world) = (autoplay.play(), autoplay.history().cursor());
-        for entry in &play.log()[digests.len()..] {
+        match checker.advance(&mut at) {
+            Ok(true) => {}
+            Ok(false) => break,
+            Err(why) => {
+                checker.failures.push((checker.line(), why));
+                break;
+            }
+        }
+    }
+    Ok(checker.result())
+}
+
+/// A lesson that is being checked, one step of the engine at a time.
+#[derive(Debug)]
+pub(super) struct Checker {
+    autoplay: Autoplay,
+    budget: Budget,
+    /// The position at which it began.
+    begin: u64,
+    digests: Vec<u64>,
+    failures: Vec<(u32, String)>,
+    /// The goals that the lesson has waited for, by step and item.
+    waited: BTreeSet<(usize, usize)>,
+    /// The learner who does nothing in the latest goal, while that is being played.
+    idle: Option<IdleLearner>,
+}
+
+impl Checker {
+    /// Starts to check a lesson in the world in which it begins.
+    pub(super) fn new(lesson: &Arc<Lesson>, world: World, budget: Budget) -> Self {
+        Self {
+            begin: world.position(),
+            autoplay: Autoplay::from(Playthrough::new(Arc::clone(lesson), &world), world),
+            budget,
+            digests: Vec::new(),
+            failures: Vec::new(),
+            waited: BTreeSet::new(),
+            idle: None,
+        }
+    }
+
+    pub(super) const fn play(&self) -> &Playthrough {
+        self.autoplay.play()
+    }
+
+    /// Returns the line of the item that is being played.
+    pub(super) fn line(&self) -> u32 {
+        line(self.play())
+    }
+
+    /// Does the next thing, and calls `at` for each new entry of the log. Returns false at the end, and fails
+    /// if the budget is exceeded.
+    pub(super) fn advance(
+        &mut self,
+        mut at: impl FnMut(&World, &LogEntry),
+    ) -> Result<bool, String> {
+        if let Some(idle) = &mut self.idle {
+            if let Some(is_reached) = idle.advance(&mut self.budget)? {
+                let what = "this goal is reached by doing nothing".to_owned();
+                self.failures.extend(is_reached.then_some((idle.line, what)));
+                self.idle = None;
+            }
+            return Ok(true);
+        }
+        if self.autoplay.is_over() {
+            return Ok(false);
+        }
+        let next = self.autoplay.poll();
+        let (play, world) = (self.autoplay.play(), self.autoplay.history().cursor());
+        for entry in &play.log()[self.digests.len()..] {
             at(world, entry);
         }
-        digests.resize(play.log().len(), world.digest());
-        if world.position() - begin > BUDGET {
-            failures.push((line(play), "the lesson takes too many steps".to_owned()));
-            break;
-        }
+        self.digests.resize(play.log().len(), world.digest());
         if let PollResult::Wait(WaitReason::Goal(item)) = next {
-            waited.insert((play.step(), item));
-            if let Some(Part::Goal(goal)) = autoplay.part(item)
-                && !play.is_solving_goal()
-                && comes_by_itself(play, world, goal)
-            {
-                let what = "this goal is reached by doing nothing".to_owned();
-                failures.push((line(play), what));
-            }
+            self.waited.insert((play.step(), item));
+            self.idle = (!play.is_solving_goal()).then(|| IdleLearner::new(play, world));
         }
         let ends = matches!(next, PollResult::Wait(WaitReason::End | WaitReason::Stuck));
-        if !autoplay.answer(next) {
-            if !ends {
-                let what = "nothing happens any more".to_owned();
-                failures.push((line(autoplay.play()), what));
-            }
-            break;
+        if !self.budget.answer(&mut self.autoplay, next)? && !ends {
+            self.failures.push((self.line(), "nothing happens any more".to_owned()));
         }
+        Ok(true)
     }
-    let (play, history) = (autoplay.play().clone(), autoplay.history().clone());
-    failures.extend(play.failures().map(|(line, what)| (line, what.to_owned())));
-    failures.extend(unexpected(&play));
-    failures.extend(ambiguous(&play));
-    failures.extend(won_for_nothing(&play, &waited));
-    if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
-        failures.push((line(&play), "the lesson does not come to its end".to_owned()));
+
+    /// Returns the result of what was played.
+    pub(super) fn result(&self) -> CheckedLesson {
+        let (play, history) = (self.play().clone(), self.autoplay.history().clone());
+        let mut failures = self.failures.clone();
+        failures.extend(play.failures().map(|(line, what)| (line, what.to_owned())));
+        failures.extend(unexpected(&play));
+        failures.extend(ambiguous(&play));
+        failures.extend(won_for_nothing(&play, &self.waited));
+        if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
+            failures.push((line(&play), "the lesson does not come to its end".to_owned()));
+        }
+        let mut outcomes: Vec<Outcome> =
+            failures.into_iter().map(|(line, what)| Outcome { line, fine: false, what }).collect();
+        let wrong: Vec<u32> = outcomes.iter().map(|outcome| outcome.line).collect();
+        outcomes.extend(statements(&play).into_iter().filter(|said| !wrong.contains(&said.line)));
+        outcomes.sort();
+        outcomes.dedup();
+        let report = Report {
+            steps: times(&play, &history),
+            outcomes,
+            engine_steps: history.cursor().position() - self.begin,
+            digest: history.cursor().digest(),
+        };
+        CheckedLesson { report, play, history, digests: self.digests.clone() }
     }
-    let mut outcomes: Vec<Outcome> =
-        failures.into_iter().map(|(line, what)| Outcome { line, fine: false, what }).collect();
-    let wrong: Vec<u32> = outcomes.iter().map(|outcome| outcome.line).collect();
-    outcomes.extend(statements(&play).into_iter().filter(|said| !wrong.contains(&said.line)));
-    outcomes.sort();
-    outcomes.dedup();
-    let report = Report {
-        steps: times(&play, &history),
-        outcomes,
-        engine_steps: history.cursor().position() - begin,
-        digest: history.cursor().digest(),
-    };
-    Ok(CheckedLesson { report, play, history, digests })
 }
 
 /// Returns the line of the item that the lesson waits for.
@@ -147,20 +202,33 @@ fn line(play: &Playthrough) -> u32 {
     step.map_or(1, |step| step.items.get(item).map_or(step.line, |item| item.line))
 }
 
-/// Returns whether a goal is reached without any action.
-fn comes_by_itself(play: &Playthrough, world: &World, goal: &Goal) -> bool {
-    let (mut play, mut world) = (play.clone(), world.clone());
-    let entries = play.log().len();
-    let end = world.now() + IDLE;
-    loop {
-        if !matches!(play.poll(&world), PollResult::Wait(WaitReason::Goal(_)))
-            || play.log().len() > entries
-        {
-            return true;
+/// A learner who does nothing in an open goal.
+#[derive(Debug)]
+struct IdleLearner {
+    play: Playthrough,
+    world: World,
+    /// The line of the goal.
+    line: u32,
+    /// The length of the log when it appeared.
+    entries: usize,
+    end: Time,
+}
+
+impl IdleLearner {
+    fn new(play: &Playthrough, world: &World) -> Self {
+        let (line, entries, end) = (line(play), play.log().len(), world.now() + IDLE);
+        Self { play: play.clone(), world: world.clone(), line, entries, end }
+    }
+
+    /// Lets one step happen. Returns whether the goal is reached, once that is known.
+    fn advance(&mut self, budget: &mut Budget) -> Result<Option<bool>, String> {
+        let is_open = matches!(self.play.poll(&self.world), PollResult::Wait(WaitReason::Goal(_)));
+        if !is_open || self.play.log().len() > self.entries {
+            return Ok(Some(true));
         }
-        if world.next_at().is_none_or(|next| next > end) || !world.step() {
-            return goal.when.is_empty();
-        }
+        let is_over = self.world.next_at().is_none_or(|next| next > self.end)
+            || !budget.step(&mut self.world)?;
+        Ok(is_over.then_some(false))
     }
 }
 
@@ -212,7 +280,7 @@ fn ambiguous(play: &Playthrough) -> Vec<(u32, String)> {
 }
 
 fn times(play: &Playthrough, history: &History) -> Vec<(String, Span)> {
-    let entered: Vec<(usize, crate::kernel::Time)> = play
+    let entered: Vec<(usize, Time)> = play
         .log()
         .iter()
         .filter_map(|entry| match entry.event {

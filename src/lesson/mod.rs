@@ -8,6 +8,7 @@
 //! * [`check`]: plays a lesson without a page and reports what differs from the author's text;
 //!   [`advice`]: warnings for authors, with [`guessing`] for their questions.
 //! * [`attempt`]: what a learner's try at a task leads to; [`wrong_ways`]: tries that should not count.
+//! * [`third_party`]: lessons from other authors, which are checked within limits before they are shown.
 //! * [`index`]: the list of published lessons.
 //! * [`link`]: a session as a link.
 //! * [`show`]: the events a step is about, and the panels it needs.
@@ -17,6 +18,7 @@
 pub mod advice;
 pub mod attempt;
 mod autoplay;
+mod budget;
 pub mod check;
 mod compare;
 pub mod condition;
@@ -34,6 +36,7 @@ pub mod prose;
 pub(crate) mod sample;
 pub mod show;
 mod start;
+pub mod third_party;
 pub mod wrong_ways;
 
 pub use autoplay::Autoplay;

@@ -18,6 +18,8 @@ pub const PATIENCE: Span = Span::secs(60);
 pub struct Lesson {
     /// The name of its file, for messages.
     pub file: Arc<str>,
+    /// True if it is not one of the lessons that are published with the page.
+    pub is_third_party: bool,
     /// Its title.
     pub title: String,
     /// Its summary, in one sentence.

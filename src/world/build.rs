@@ -33,6 +33,24 @@ impl World {
         topology: Topology,
         keep_events: Option<usize>,
     ) -> Result<Self, TopologyError> {
+        Self::build(topology, keep_events, u64::MAX)
+    }
+
+    /// Builds the same world as [`Self::new`], or none if that takes more than about this many steps: for
+    /// topologies that cannot be trusted.
+    ///
+    /// # Errors
+    /// The reason why the topology is not possible.
+    pub fn within(topology: Topology, max_steps: u64) -> Result<Option<Self>, TopologyError> {
+        let world = Self::build(topology, None, max_steps)?;
+        Ok((world.position() < max_steps).then_some(world))
+    }
+
+    fn build(
+        topology: Topology,
+        keep_events: Option<usize>,
+        max_steps: u64,
+    ) -> Result<Self, TopologyError> {
         topology.validate()?;
         let default = LinkSpec::latency(Span::micros(200));
         let topology = Arc::new(topology);
@@ -54,19 +72,19 @@ impl World {
         for process in 0..servers {
             world.sim.start(ProcId(process as u32));
         }
-        world.run_until(world.now() + SETTLE);
+        world.settle(SETTLE, max_steps);
         for client in &topology.clients {
             world.add_client(client);
         }
-        world.run_until(world.now() + Span::millis(500));
+        world.settle(Span::millis(500), max_steps);
         let end = world.now() + SETUPS_LIMIT;
         for setup in &topology.setup {
             let input = Input::Call { client: setup.client.clone(), call: setup.call.clone() };
-            if world.try_apply_input(&input).is_ok() {
+            if world.position() < max_steps && world.try_apply_input(&input).is_ok() {
                 world.run_idle(SETUP_LIMIT.min(end.since(world.now())));
             }
         }
-        world.run_until(world.now() + Span::millis(500));
+        world.settle(Span::millis(500), max_steps);
         // Subscribers and workers are ready before the first message is published.
         let publishes =
             |spec: &&ClientSpec| matches!(spec.behaviour, Some(Behaviour::Publisher(_)));
@@ -74,13 +92,24 @@ impl World {
             world.start_behaviour(client);
         }
         if topology.clients.iter().any(|spec| spec.behaviour.is_some()) {
-            world.run_until(world.now() + Span::millis(500));
+            world.settle(Span::millis(500), max_steps);
         }
         for client in topology.clients.iter().filter(publishes) {
             world.start_behaviour(client);
         }
         world.with_record(super::results::Record::begin);
         Ok(world)
+    }
+
+    /// Runs for some time, but not beyond a position.
+    fn settle(&mut self, span: Span, max_steps: u64) {
+        let end = self.now() + span;
+        while self.next_at().is_some_and(|next| next <= end) && self.step() {
+            if self.position() >= max_steps {
+                return;
+            }
+        }
+        self.sim.idle_until(end);
     }
 
     /// Starts the behaviour of a client, if it has one.

@@ -1,9 +1,11 @@
 //! The options in the address: `?scene=NAME`, `?lesson=FILE`, `?embed=1`, `?theme=dark|light|auto`,
 //! `?motion=reduce`, `?present=1`, `?author`, `?resume`, and a shared session as `#s=…` (or `?s=…`, for hosts
-//! that drop fragments).
+//! that drop fragments), or a third-party lesson as `#md=…`.
 
 use leptos::prelude::window;
 use web_sys::PerformanceNavigation;
+
+use crate::lesson::third_party::link;
 
 use super::theme::Theme;
 
@@ -26,6 +28,8 @@ pub(crate) struct UrlOptions {
     pub(crate) lesson: Option<String>,
     /// The requested shared session, as the text of its link.
     pub(crate) state: Option<String>,
+    /// The fragment, if it holds a third-party lesson.
+    pub(crate) markdown: Option<String>,
     /// True if the last session of this browser is to be continued.
     pub(crate) resume: bool,
 }
@@ -35,7 +39,7 @@ impl UrlOptions {
     pub(crate) const fn is_start(&self) -> bool {
         let names_something =
             self.scene.is_some() || self.lesson.is_some() || self.state.is_some() || self.resume;
-        !self.embed && !self.present && !names_something
+        !self.embed && !self.present && self.markdown.is_none() && !names_something
     }
 
     /// Reads them. Invalid options count as absent.
@@ -52,6 +56,7 @@ impl UrlOptions {
             reduce_motion: get("motion").is_some_and(|value| value == "reduce"),
             scene: get("scene"),
             lesson: get("lesson").filter(|name| !name.is_empty()),
+            markdown: fragment.starts_with(link::PREFIX).then(|| fragment.clone()),
             resume: get("resume").is_some(),
             state: fragment.strip_prefix("#s=").map(str::to_owned).or_else(|| get("s")),
         }

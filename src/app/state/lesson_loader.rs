@@ -3,19 +3,32 @@
 
 use std::sync::Arc;
 
+use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use leptos_use_event_listener::use_event_listener;
 
 use crate::lesson::link::Link;
+use crate::lesson::third_party::{self, Audience, Finding};
 use crate::view::{LessonView, SavedLesson};
 
 use super::handle::PlayerHandle;
 use super::progress::{LessonProgress, ProgressStore};
+use super::review::Reviewer;
 use super::{autosave, catalog};
 use crate::app::browser::url_options::{UrlOptions, is_revisit};
 
 /// The current lesson, for the parts of the page.
 pub(crate) type CurrentLesson = Memo<Option<Arc<LessonView>>>;
+
+/// A third-party lesson that was opened.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct ThirdParty {
+    /// Its text.
+    pub(crate) text: String,
+    /// Its statements that are false.
+    pub(crate) errors: Vec<Finding>,
+}
 
 /// The lesson of the page, as a context.
 #[derive(Clone, Copy)]
@@ -26,6 +39,12 @@ pub(crate) struct LessonLoader {
     pub(crate) in_lesson: Memo<bool>,
     /// The reason why a lesson could not be loaded.
     pub(crate) error: RwSignal<Option<String>>,
+    /// True while a lesson is being loaded or checked.
+    pub(crate) loading: RwSignal<bool>,
+    /// The check of a third-party lesson.
+    pub(crate) reviewer: Reviewer,
+    /// The third-party lesson that was opened last.
+    pub(crate) third_party: RwSignal<Option<ThirdParty>>,
     /// The lesson's file.
     file: RwSignal<Option<String>>,
     /// The demonstrations that led here, the latest last: each with the state in which it was left.
@@ -51,6 +70,9 @@ impl LessonLoader {
             lesson,
             in_lesson: Memo::new(move |_| loading.get() || lesson.with(Option::is_some)),
             error: RwSignal::new(None),
+            loading,
+            reviewer: Reviewer::new(),
+            third_party: RwSignal::new(None),
             file: RwSignal::new(file),
             earlier: StoredValue::new(Vec::new()),
             returning: StoredValue::new(None),
@@ -77,6 +99,16 @@ impl LessonLoader {
                 loading.set(false);
             });
         });
+        if let Some(fragment) = &options.markdown {
+            this.open_fragment(fragment, autosave::lesson(player).filter(|_| is_revisit()));
+        }
+        // For a link that differs only in its fragment, browsers load no page.
+        let _ = use_event_listener(window(), ev::hashchange, move |_| {
+            let fragment = window().location().hash().unwrap_or_default();
+            if fragment.starts_with(third_party::link::PREFIX) {
+                this.open_fragment(&fragment, None);
+            }
+        });
         // Two runs that were compared come back in front of the lesson, so they wait for it.
         let mut pair = autosave::what_if(player, options.state.as_deref());
         Effect::new(move || {
@@ -87,6 +119,43 @@ impl LessonLoader {
             }
         });
         this
+    }
+
+    /// Checks a third-party lesson, then opens it. If it cannot be played, `error` says why, and the page
+    /// stays as it is.
+    pub(crate) fn open_markdown(self, text: String) {
+        self.open_third_party(text, 0, None);
+    }
+
+    /// Does the same for the lesson in the fragment of an address.
+    fn open_fragment(self, fragment: &str, saved: Option<SavedLesson>) {
+        match third_party::link::decode(fragment) {
+            Ok((text, 0)) if saved.is_none() => self.open_markdown(text),
+            Ok((text, step)) => self.open_third_party(text, step, saved),
+            Err(why) => self.error.set(Some(why)),
+        }
+    }
+
+    /// Does the same, and opens it as it was saved, or else at a step.
+    fn open_third_party(self, text: String, step: usize, saved: Option<SavedLesson>) {
+        self.loading.set(true);
+        self.error.set(None);
+        self.reviewer.start(text.clone(), Audience::Learner, move |verdict| {
+            let stopped = || "You stopped the check, so the lesson was not opened.".to_owned();
+            let opened = verdict.ok_or_else(stopped).and_then(|verdict| {
+                let errors = verdict.errors().cloned().collect();
+                let lesson = Arc::unwrap_or_clone(verdict.lesson?);
+                let of = lesson.steps.len();
+                let progress = LessonProgress::Reached { step: of.min(step + 1), of };
+                let opened = self.player.open_lesson(lesson, saved, None, Some(progress));
+                opened.map_err(|why| format!("This lesson cannot be played: {why}."))?;
+                self.file.set(None);
+                self.third_party.set(Some(ThirdParty { text, errors }));
+                Ok(())
+            });
+            self.error.set(opened.err());
+            self.loading.set(false);
+        });
     }
 
     /// Goes on to another demonstration.

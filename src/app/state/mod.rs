@@ -10,5 +10,6 @@ pub(crate) mod lesson_loader;
 pub(crate) mod overlays;
 pub(crate) mod panels;
 pub(crate) mod progress;
+pub(crate) mod review;
 pub(crate) mod session;
 pub(crate) mod viewport;

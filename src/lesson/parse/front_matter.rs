@@ -70,11 +70,12 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
     }
     Ok(Lesson {
         file: file.into(),
+        is_third_party: false,
         title: text("title")?,
         summary: text("summary")?,
         takeaway: find("takeaway").map_or(Ok(String::new()), |_| text("takeaway"))?,
-        order: number("order")?,
-        minutes: number("minutes")?,
+        order: find("order").map_or(Ok(1), |_| number("order"))?,
+        minutes: find("minutes").map_or(Ok(1), |_| number("minutes"))?,
         topology,
         setup,
         steps: Vec::new(),

@@ -27,7 +27,7 @@ fn read(file: &str, text: &str) -> ParseResult<Lesson> {
     let lines: Vec<Line<'_>> =
         text.lines().enumerate().map(|(n, line)| (n as u32 + 1, line.trim_end())).collect();
     let Some((&(1, "---"), rest)) = lines.split_first() else {
-        return Err((1, "a lesson begins with --- and its title, order, topology …".to_owned()));
+        return Err((1, "a lesson begins with --- and its title, summary, topology …".to_owned()));
     };
     let Some(end) = rest.iter().position(|(_, line)| *line == "---") else {
         return Err((1, "the front matter is not closed with ---".to_owned()));

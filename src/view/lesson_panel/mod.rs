@@ -28,6 +28,7 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
     let mut view = LessonView {
         order: lesson.order,
         minutes: lesson.minutes,
+        is_third_party: lesson.is_third_party,
         title: lesson.title.clone(),
         summary: lesson.summary.clone(),
         takeaway: lesson.takeaway.clone(),
@@ -44,6 +45,7 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
         miss: None,
         panels: needed(&lesson.panels(here), lesson.requested_panels(here)),
         line: lesson.steps.get(here).and_then(|step| step.show.line.clone()),
+        has_learner_acted: false,
         trouble: Vec::new(),
     };
     let Some(step) = lesson.steps.get(here) else { return view };

@@ -11,6 +11,8 @@ pub struct LessonView {
     pub order: u32,
     /// The number of minutes it takes.
     pub minutes: u32,
+    /// True if it is not one of ours.
+    pub is_third_party: bool,
     /// Its title.
     pub title: String,
     /// A summary.
@@ -43,7 +45,9 @@ pub struct LessonView {
     pub panels: Panels,
     /// A text in the console's output to scroll to and mark.
     pub line: Option<String>,
-    /// Unexpected results, for the lesson's author, never for a learner.
+    /// True if the learner has changed its world: then `trouble` need not be the author's mistake.
+    pub has_learner_acted: bool,
+    /// The statements of this step that turned out false.
     pub trouble: Vec<String>,
 }
 

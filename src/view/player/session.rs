@@ -62,7 +62,9 @@ pub struct SavedLesson {
 impl Player {
     /// Returns a link to the current moment. `scene` is the one in which the session began.
     pub fn link(&self, scene: SceneRef) -> Link {
-        let place = self.playback.lesson().place(self.playback.timeline());
+        // Another browser could not load a third-party lesson by its name.
+        let is_ours = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
+        let place = self.playback.lesson().place(self.playback.timeline()).filter(|_| is_ours);
         Link::new(scene, self.inputs(), self.world()).in_lesson(place)
     }
 

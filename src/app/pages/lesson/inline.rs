@@ -50,7 +50,8 @@ fn styled_span(player: PlayerHandle, words: WordsView) -> AnyView {
     match (entity, url) {
         (Some(entity), _) => entity_link(player, entity, text, format!("word {class}")),
         (None, Some(url)) => {
-            view! { <a href=url target="_blank" rel="noopener" class=class>{text}</a> }.into_any()
+            view! { <a href=url target="_blank" rel="noopener noreferrer" class=class>{text}</a> }
+                .into_any()
         }
         (None, None) if class == "code" && is_command(&text) => command(player, text).into_any(),
         (None, None) => styled(class, text),

@@ -1,7 +1,7 @@
 //! A lesson's parts of the page: a column of text with the buttons that lead through it, and its steps in
 //! the header.
 //!
-//! Reading order: `text` (with `parts`, `inline` and `code`), `navigation`, `steps`.
+//! Reading order: `text` (with `parts`, `inline` and `code`), `navigation`, `steps`, `third_party`.
 
 mod code;
 mod inline;
@@ -9,6 +9,7 @@ mod navigation;
 mod parts;
 mod steps;
 mod text;
+mod third_party;
 
 use leptos::prelude::*;
 
@@ -24,6 +25,7 @@ use text::Text;
 
 pub(super) use navigation::go_to_next_lesson;
 pub(super) use steps::Steps;
+pub(super) use third_party::ThirdPartyMark;
 
 /// The column of text.
 #[component]

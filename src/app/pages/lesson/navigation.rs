@@ -30,7 +30,7 @@ pub(super) fn Navigation(
     // None while the list is loading.
     let following = RwSignal::new(None::<Option<Entry>>);
     Effect::new(move |_| {
-        let Some(view) = lesson.get() else { return };
+        let Some(view) = lesson.get().filter(|view| !view.is_third_party) else { return };
         let reached = view.steps.iter().filter(|step| step.entered).count();
         let progress = match view.next {
             NextStep::End => LessonProgress::Done,
@@ -43,7 +43,9 @@ pub(super) fn Navigation(
         if !is_end.get() {
             return;
         }
-        let order = lesson.with_untracked(|view| view.as_ref().map_or(0, |view| view.order));
+        // A third-party lesson has no place among ours.
+        let ours = lesson.get_untracked().filter(|view| !view.is_third_party);
+        let Some(order) = ours.map(|view| view.order) else { return following.set(Some(None)) };
         leptos::task::spawn_local(async move {
             let _ = following.try_set(Some(catalog::after(order).await));
         });

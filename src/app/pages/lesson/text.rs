@@ -10,6 +10,7 @@ use crate::view::model::lesson::{LessonItem, LessonView, NextStep};
 
 use super::code::CodePanel;
 use super::navigation::Ending;
+use super::third_party::ReviewNotes;
 use super::{CurrentLesson, parts};
 use crate::app::browser::dom::{closest, query};
 use crate::app::state::handle::PlayerHandle;
@@ -46,7 +47,11 @@ pub(super) fn Text(
     let here = Memo::new(move |_| lesson.get()?.here);
     let changed = Memo::new(move |_| lesson.get().and_then(|view| view.changed_world.clone()));
     let trouble = Memo::new(move |_| {
-        lesson.get().filter(|_| author).map(|view| view.trouble.clone()).unwrap_or_default()
+        lesson
+            .get()
+            .filter(|view| author || !view.has_learner_acted)
+            .map(|view| view.trouble.clone())
+            .unwrap_or_default()
     });
     let state = Memo::new(move |_| lesson.get().map(|view| ScrollState::of(&view)));
     Effect::new(move |before: Option<Option<ScrollState>>| {
@@ -66,6 +71,7 @@ pub(super) fn Text(
             // Above the column, so that it is in view wherever the reader is.
             {move || changed.get().map(|why| changed_world(player, why))}
             <div class="read" class:still=player.reduced_motion node_ref=column on:scroll=move |_| look() data-testid="beat" tabindex="0" role="region" aria-label="This step">
+                <ReviewNotes/>
                 {move || {
                     let waiting = heading.with(Option::is_none);
                     waiting.then(|| view! { <p class="quiet" role="status">"Loading the lesson…"</p> })
@@ -78,7 +84,7 @@ pub(super) fn Text(
                 <For each=parts key=|part| *part children=move |(step, n)| part(player, lesson, here, step, n)/>
                 {move || {
                     let all = trouble.get().into_iter();
-                    all.map(|why| view! { <p class="trouble">{why}</p> }).collect_view()
+                    all.map(|why| view! { <p class="trouble">"The lesson is wrong here: "{why}</p> }).collect_view()
                 }}
                 <Ending lesson=lesson/>
                 <CodePanel lesson=lesson/>

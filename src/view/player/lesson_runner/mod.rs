@@ -186,7 +186,8 @@ impl LessonRunner {
         let view = panel(&active.play, timeline.world(), !self.is_on_branch(timeline));
         let has_tried = active.tried == Some(active.play.log().len());
         let changed_world = active.changed_world.clone();
-        Some(Arc::new(LessonView { changed_world, has_tried, ..view }))
+        let has_learner_acted = active.learner_acted;
+        Some(Arc::new(LessonView { changed_world, has_tried, has_learner_acted, ..view }))
     }
 
     /// Returns a copy of the lesson's state for [`Self::restore`].
