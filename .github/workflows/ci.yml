@@ -56,7 +56,7 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: target/tools
-          key: tools-${{ runner.os }}-${{ hashFiles('xtask/src/tools.rs') }}
+          key: tools-${{ runner.os }}-${{ hashFiles('xtask/src/tools.rs', 'tests/e2e/mkdocs/requirements.txt') }}
       - run: .ci/run
       - uses: actions/upload-pages-artifact@v3
         with:

@@ -9,6 +9,7 @@ mod page;
 mod requirements;
 mod runner;
 mod samples;
+mod scorm;
 mod server;
 mod steps;
 mod tools;
@@ -79,6 +80,8 @@ enum Task {
     /// Work with lessons
     #[command(subcommand)]
     Lesson(LessonTask),
+    /// Pack lessons as a SCORM 1.2 course for a learning platform
+    Scorm(scorm::ScormArgs),
     /// Run one step of the tests; `test` does this in a child process
     #[command(hide = true)]
     Step { name: String },
@@ -126,6 +129,7 @@ fn run(task: Task) -> Result<()> {
             let lesson = util::build_binary(sh, "lesson", "test")?;
             Ok(cmd!(sh, "{lesson} check {files...}").quiet().run()?)
         }
+        Task::Scorm(args) => scorm::run(&args),
         Task::Step { name } => steps::select(&[name]).iter().try_for_each(|step| (step.run)(sh)),
         Task::FinishSite => hook::finish_site(sh),
     }

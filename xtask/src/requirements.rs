@@ -1,4 +1,4 @@
-//! What tasks need on the machine: parts of Rust, Node, Python, a browser. Installs what is missing, as far
+//! What tasks need on the machine: parts of Rust, Node, Python, browsers. Installs what is missing, as far
 //! as that is possible and allowed.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,6 +30,10 @@ pub(crate) enum Requirement {
     Browser,
     /// The WebDriver of that browser.
     ChromeDriver,
+    /// Firefox, which needs no driver.
+    Firefox,
+    /// Python, with MkDocs and its theme Material from PyPI.
+    MkDocs,
 }
 
 impl Requirement {
@@ -37,9 +41,14 @@ impl Requirement {
     fn missing_packages(self, sh: &Shell) -> &'static [&'static str] {
         match self {
             Self::Node if check_node(sh).is_err() => &["nodejs", "npm"],
-            Self::Python if tools::python(sh).is_err() => &["python3", "python3-pip"],
+            Self::Python | Self::MkDocs if tools::python(sh).is_err() => {
+                &["python3", "python3-pip"]
+            }
             Self::Browser if browser().is_err() => &["chromium"],
             Self::ChromeDriver if chromedriver().is_err() => &["chromium-driver"],
+            // Ubuntu has no firefox-esr, and Debian has no firefox.
+            Self::Firefox if firefox().is_err() && is_ubuntu(sh) => &["firefox"],
+            Self::Firefox if firefox().is_err() => &["firefox-esr"],
             _ => &[],
         }
     }
@@ -72,6 +81,8 @@ impl Requirement {
             }
             Self::Browser => drop(browser()?),
             Self::ChromeDriver => drop(chromedriver()?),
+            Self::Firefox => drop(firefox()?),
+            Self::MkDocs => drop(tools::mkdocs(sh)?),
         }
         Ok(())
     }
@@ -80,8 +91,9 @@ impl Requirement {
 /// Installs what is missing. Returns the requirements that are still not met, each with the reason.
 pub(crate) fn install(sh: &Shell, requirements: &[Requirement]) -> BTreeMap<Requirement, Error> {
     let requirements: BTreeSet<Requirement> = requirements.iter().copied().collect();
-    let packages: Vec<&str> =
+    let packages: BTreeSet<&str> =
         requirements.iter().flat_map(|one| one.missing_packages(sh)).copied().collect();
+    let packages = Vec::from_iter(packages);
     if !packages.is_empty()
         && let Err(error) = apt_install(sh, &packages)
     {
@@ -124,6 +136,11 @@ fn confirm(question: &str) -> Result<bool> {
     Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
 }
 
+/// Returns whether this is Ubuntu, or a system that is based on it.
+fn is_ubuntu(sh: &Shell) -> bool {
+    sh.read_file("/etc/os-release").is_ok_and(|release| release.contains("ubuntu"))
+}
+
 fn check_node(sh: &Shell) -> Result<()> {
     let check = "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)";
     probe(cmd!(sh, "node -e {check}"))
@@ -158,4 +175,18 @@ pub(crate) fn browser() -> Result<PathBuf> {
 pub(crate) fn chromedriver() -> Result<PathBuf> {
     which::which(env::var_os("CHROMEDRIVER").unwrap_or_else(|| "chromedriver".into()))
         .context("ChromeDriver was not found; install it, or set $CHROMEDRIVER")
+}
+
+/// Returns Firefox: `$FIREFOX`, or one in a usual place.
+pub(crate) fn firefox() -> Result<PathBuf> {
+    if let Some(path) = env::var_os("FIREFOX") {
+        return which::which(path).context("$FIREFOX names no program");
+    }
+    let unix = ["firefox-esr", "firefox", "/Applications/Firefox.app/Contents/MacOS/firefox"];
+    let windows = env::var_os("ProgramFiles")
+        .map(|folder| Path::new(&folder).join(r"Mozilla Firefox\firefox.exe"));
+    let mut candidates = unix.into_iter().map(PathBuf::from).chain(windows);
+    candidates
+        .find_map(|candidate| which::which(candidate).ok())
+        .context("Firefox was not found; install it, or set $FIREFOX")
 }

@@ -1,5 +1,6 @@
 //! The steps of `cargo xtask test`. Within a lane, quick ones that fail often come first.
 
+use std::env;
 use std::path::Path;
 
 use anyhow::{Result, ensure};
@@ -7,7 +8,9 @@ use clap::builder::{PossibleValue, PossibleValuesParser};
 use xshell::{Shell, cmd};
 
 use crate::requirements;
-use crate::requirements::Requirement::{self, Browser, Linters, Node, Python, WasmTarget};
+use crate::requirements::Requirement::{
+    self, Browser, Firefox, Linters, MkDocs, Node, Python, WasmTarget,
+};
 use crate::util::{all, cargo, files_ending_in};
 use crate::{clients, conformance, page, samples, tools};
 
@@ -145,9 +148,9 @@ const STEPS: &[Step] = &[
     },
     Step {
         name: "end-to-end",
-        about: "the built page works in a browser, on a static host",
+        about: "the built page works in Chromium and Firefox: alone, in course pages and as SCORM",
         lane: Lane::Page,
-        requires: &[Node, Browser],
+        requires: &[Node, Browser, Firefox, MkDocs],
         run: end_to_end,
     },
 ];
@@ -193,6 +196,10 @@ fn end_to_end(sh: &Shell) -> Result<()> {
     let tests = files_ending_in(sh, Path::new("tests/e2e"), ".test.mjs")?;
     cmd!(sh, "node --test --test-reporter=spec --test-concurrency=3 {tests...}")
         .env("CHROMIUM", requirements::browser()?)
+        .env("FIREFOX", requirements::firefox()?)
+        .env("PYTHON", tools::python(sh)?)
+        .env("PYTHONPATH", tools::mkdocs(sh)?)
+        .env("XTASK", env::current_exe()?)
         .run()?;
     Ok(())
 }

@@ -1,0 +1,72 @@
+//! Writes `imsmanifest.xml`, as chapter 2.3 of the SCORM 1.2 Content Aggregation Model describes it.
+
+/// The most characters that the schema allows in a title.
+const LONGEST_TITLE: usize = 200;
+
+/// A lesson in the course's table of contents.
+pub(super) struct Item<'a> {
+    pub(super) title: &'a str,
+    /// The page that the platform opens.
+    pub(super) launch: String,
+    /// The other files that only this lesson needs.
+    pub(super) files: Vec<String>,
+}
+
+/// Returns the manifest of a course. All its lessons need the `shared` files.
+pub(super) fn write(title: &str, items: &[Item<'_>], shared: &[String]) -> String {
+    let (mut contents, mut resources) = (String::new(), String::new());
+    for (Item { title, launch, files }, number) in items.iter().zip(1..) {
+        let (title, files) = (title_element(title), file_elements(files));
+        contents += &format!(
+            r#"
+      <item identifier="item-{number}" identifierref="sco-{number}">{title}</item>"#
+        );
+        resources += &format!(
+            r#"
+    <resource identifier="sco-{number}" type="webcontent" adlcp:scormtype="sco" href="{launch}">
+      <file href="{launch}"/>{files}
+      <dependency identifierref="shared"/>
+    </resource>"#
+        );
+    }
+    // Platforms take packages with the same identifier for versions of one course.
+    let name = title.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    let identifier = ["windtunnel"].into_iter().chain(name).collect::<Vec<_>>().join("-");
+    let (title, shared) = (title_element(title), file_elements(shared));
+    format!(
+        r#"<?xml version="1.0" encoding="UTF-8"?>
+<manifest identifier="{identifier}" version="1"
+  xmlns="http://www.imsproject.org/xsd/imscp_rootv1p1p2"
+  xmlns:adlcp="http://www.adlnet.org/xsd/adlcp_rootv1p2">
+  <metadata>
+    <schema>ADL SCORM</schema>
+    <schemaversion>1.2</schemaversion>
+  </metadata>
+  <organizations default="course">
+    <organization identifier="course">
+      {title}{contents}
+    </organization>
+  </organizations>
+  <resources>{resources}
+    <resource identifier="shared" type="webcontent" adlcp:scormtype="asset">{shared}
+    </resource>
+  </resources>
+</manifest>
+"#
+    )
+}
+
+fn title_element(title: &str) -> String {
+    let title: String = title.chars().filter(|c| !c.is_control()).take(LONGEST_TITLE).collect();
+    format!("<title>{}</title>", escape(&title))
+}
+
+fn file_elements(paths: &[String]) -> String {
+    let element = |path: &String| format!("\n      <file href=\"{}\"/>", escape(path));
+    paths.iter().map(element).collect::<Vec<_>>().concat()
+}
+
+/// Escapes text for XML and HTML, also within double quotes.
+pub(super) fn escape(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+}
