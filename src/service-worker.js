@@ -1,0 +1,49 @@
+// Keeps the published site for use without a network. xtask/offline.mjs bundles it with Workbox, and defines
+// CORE and OPTIONAL: the files of this build, each with its URL, revision and integrity.
+//
+// A worker serves one build, and checks each file against its hash. The next build's worker installs beside
+// it, completely or not at all, and takes over when the last page of this one has closed.
+
+import { clientsClaim } from "workbox-core";
+import { PrecacheController, PrecacheRoute } from "workbox-precaching";
+import { registerRoute } from "workbox-routing";
+import { CacheFirst } from "workbox-strategies";
+
+const core = new PrecacheController();
+core.precache(CORE);
+// A page reads its options itself.
+const coreRoute = new PrecacheRoute(core, { ignoreURLParametersMatching: [/./] });
+
+/** Returns whether a request is for a page, or from one of this build. A newer page must get newer files. */
+function isOurs({ mode, referrer }) {
+  return mode === "navigate" || !referrer || Boolean(coreRoute.match({ request: new Request(referrer) }));
+}
+
+registerRoute((options) => isOurs(options.request) && coreRoute.match(options), coreRoute.handler);
+
+// Optional files are kept once they are used, and over updates that do not change them.
+const cacheName = `optional-${registration.scope}`;
+const optional = new Map(OPTIONAL.map((file) => [new URL(file.url, location.href).pathname, file]));
+const fileOf = (request) => optional.get(new URL(request.url).pathname);
+const keyOf = ({ url, revision }) => new URL(`${url}?revision=${revision}`, location.href).href;
+const ofThisBuild = {
+  cacheKeyWillBeUsed: ({ request }) => keyOf(fileOf(request)),
+  requestWillFetch: ({ request }) =>
+    new Request(request.url, { integrity: fileOf(request).integrity, cache: "no-cache" }),
+  // A picture in a tab of its own has nothing to be mixed with.
+  handlerDidError: ({ request }) => (request.mode === "navigate" ? fetch(request) : undefined),
+};
+registerRoute(
+  ({ request, sameOrigin }) => sameOrigin && isOurs(request) && Boolean(fileOf(request)),
+  new CacheFirst({ cacheName, plugins: [ofThisBuild] }),
+);
+
+async function dropOldOptionalFiles() {
+  const cache = await caches.open(cacheName);
+  const current = new Set([...optional.values()].map(keyOf));
+  for (const request of await cache.keys()) if (!current.has(request.url)) await cache.delete(request);
+}
+
+addEventListener("activate", (event) => event.waitUntil(dropOldOptionalFiles()));
+// So that the page of the first visit can go on without a network, too.
+clientsClaim();

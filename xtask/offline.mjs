@@ -1,0 +1,47 @@
+// Gives a built site its service worker: `node xtask/offline.mjs FOLDER`. The last step of a release build,
+// because the worker contains the hash of every file. Run it again after changing a file of a built site.
+
+import { createHash } from "node:crypto";
+import { readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { build } from "esbuild";
+
+const WORKER = "service-worker.js";
+/** The files that no page needs in order to start. They are kept only once they are used. */
+const OPTIONAL = /^stills\/|\.d\.ts$/;
+/** The files with a hash in their name, which the worker can take from the browser's cache. */
+const HASHED = /-[0-9a-f]{12,16}(_bg)?\.\w+$/;
+
+const folder = process.argv[2];
+const urls = readdirSync(folder, { recursive: true })
+  .map((path) => path.replaceAll("\\", "/"))
+  // Hosts do not serve hidden files.
+  .filter((url) => url !== WORKER && !/(^|\/)\./.test(url) && statSync(join(folder, url)).isFile())
+  .sort();
+
+for (const page of urls.filter((url) => url.endsWith(".html")).map((url) => join(folder, url))) {
+  writeFileSync(page, readFileSync(page, "utf8").replace('data-worker=""', `data-worker="${WORKER}"`));
+}
+
+/** Returns a file as an entry of Workbox's precache manifest. */
+function entry(url) {
+  const hash = createHash("sha256").update(readFileSync(join(folder, url))).digest();
+  const revision = HASHED.test(url) ? null : hash.toString("hex", 0, 8);
+  return { url, revision, integrity: `sha256-${hash.toString("base64")}` };
+}
+
+const licence = readFileSync(createRequire(import.meta.url).resolve("workbox-core/LICENSE"), "utf8");
+await build({
+  entryPoints: [fileURLToPath(new URL(`../src/${WORKER}`, import.meta.url))],
+  outfile: join(folder, WORKER),
+  bundle: true,
+  minify: true,
+  banner: { js: `/* Contains Workbox.\n\n${licence}*/` },
+  define: {
+    CORE: JSON.stringify(urls.filter((url) => !OPTIONAL.test(url)).map(entry)),
+    OPTIONAL: JSON.stringify(urls.filter((url) => OPTIONAL.test(url)).map(entry)),
+    "process.env.NODE_ENV": '"production"',
+  },
+});
