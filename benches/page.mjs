@@ -8,7 +8,7 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync, gzipSync } from "node:zlib";
-import { launch, started } from "../tests/e2e/support/browser.mjs";
+import { hideServiceWorkers, launch, started } from "../tests/e2e/support/browser.mjs";
 import { DIST, startHost } from "../tests/e2e/support/host.mjs";
 
 const SCENE = "whole-picture";
@@ -41,6 +41,7 @@ function instrument() {
 async function open(query, session) {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   await context.addInitScript(instrument);
+  await context.addInitScript(hideServiceWorkers);
   if (session) {
     const save = (text) => localStorage.setItem("windtunnel.session", text);
     await context.addInitScript(save, JSON.stringify(session));

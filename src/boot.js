@@ -9,6 +9,8 @@
 {
   /** The milliseconds without a byte after which a download counts as stalled. */
   const PATIENCE = 20_000;
+  /** The milliseconds in which the still gives way to the live page. */
+  const FADE = 150;
   /** The scene that the engine opens if the address names none. */
   const FIRST_SCENE = "one-order";
   /** What the live page shows while it fetches a lesson. */
@@ -140,6 +142,7 @@
       await download();
       expectProgress();
       await drawn();
+      await fadeOut();
     } catch (error) {
       root.dataset.failed = "";
       console.error("Windtunnel could not start:", error);
@@ -218,6 +221,14 @@
     while (document.querySelector(UNFINISHED));
     await nextFrame();
     await nextFrame();
+  }
+
+  /** Lets the still fade, because the live picture is laid out for the real size and so differs a little. */
+  async function fadeOut() {
+    if (!byId("still") || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
+    const fade = byId("still").animate({ opacity: 0 }, { duration: FADE, fill: "forwards" });
+    await new Promise((resolve) => setTimeout(resolve, FADE));
+    fade.cancel();
   }
 
   /**

@@ -72,7 +72,7 @@ const browser = await launch();
 try {
   const { page } = await newPage(browser, host.origin, { viewport: SIZE });
   const cutter = await browser.newPage();
-  await page.goto(`${host.url}?scene=one-order&embed=1&theme=dark`);
+  await page.goto(`${host.url}?scene=one-order&embed=1&start=auto&theme=dark`);
   await started(page);
   await page.locator(".server").first().waitFor();
   await page.clock.install();

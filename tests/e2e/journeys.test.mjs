@@ -270,7 +270,7 @@ journey("embedded, it shows the stage, the caption and the playback bar, and res
   await button(opened, "Share").waitFor();
   await rest(opened);
   assert.deepEqual([await clock(opened), await status(opened)], [await clock(page), await status(page)]);
-}, { query: "?embed=1", viewport: { width: 820, height: 560 } });
+}, { query: "?embed=1&start=auto", viewport: { width: 820, height: 560 } });
 
 journey("asks for no animation frame while it rests", async (page) => {
   await rest(page);

@@ -332,7 +332,7 @@ test("what is to be done is in view, on every screen", async () => {
     ["?lesson=2-work-queue", { width: 1440, height: 900 }],
     ["?lesson=2-work-queue", { width: 1280, height: 720 }],
     ["?lesson=2-work-queue", { width: 390, height: 844 }],
-    ["?lesson=2-work-queue&embed=1", { width: 820, height: 560 }],
+    ["?lesson=2-work-queue&embed=1&start=auto", { width: 820, height: 560 }],
   ]) {
     const at = `${query} at ${viewport.width}`;
     const { page, problems, close } = await open(query, { viewport, reducedMotion: "reduce" });

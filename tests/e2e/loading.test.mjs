@@ -1,79 +1,190 @@
-// What a visitor sees while the engine is on its way: what this is, and how much has come. Then the page
-// takes its place, and nothing jumps.
+// What a visitor has before the engine: a page to read, or an embed's picture, and how much has come or why
+// nothing comes. Then the live page takes its place, nothing jumps, and no click is lost.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { startHost } from "./support/host.mjs";
+import { DIST, startHost } from "./support/host.mjs";
 import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
 
-const COURSE = "/course.html";
-const LESSON = "?lesson=2-work-queue";
+const PREFIX = "/courses/windtunnel/";
+const LESSON = "lesson-3-a-worker-dies.html";
+const TITLE = "A worker dies before its ack";
 
-let host;
 let browser;
-let release;
-let released;
-
-function hold() {
-  released = new Promise((resolve) => {
-    release = resolve;
-  });
-}
-
 before(async () => {
-  const course = `<!doctype html><html lang="en"><title>A course</title><link rel="icon" href="data:,">
-    <iframe name="ours" title="Windtunnel" width="820" height="560" src="/${LESSON}&embed=1"></iframe>
-    </html>`;
-  // The second half of the engine waits for its release.
-  host = await startHost({ pages: { [COURSE]: course }, halfway: () => released });
   browser = await launch();
 });
+after(() => browser?.close());
 
-after(async () => {
-  release?.();
-  await browser?.close();
-  await host?.stop();
-});
+/** Returns a promise `reached` that waits for a call of `open`. */
+function gate() {
+  let open;
+  return { reached: new Promise((resolve) => (open = resolve)), open };
+}
 
-/** Every layout shift of this page or frame so far, by what has moved. */
-function shifts(frame) {
-  return frame.evaluate(() => {
-    const observer = new PerformanceObserver(() => {});
-    observer.observe({ type: "layout-shift", buffered: true });
-    const moved = (entry) => entry.sources.map(({ node }) => node?.outerHTML?.slice(0, 80) ?? String(node));
-    return observer.takeRecords().flatMap((entry) => [`${entry.value}`, ...moved(entry)]);
+/** Returns a host's `read` that calls `hook` before the files with this ending. */
+const readAfter = (ending, hook) => async (file) => {
+  if (file.endsWith(ending)) await hook();
+  return readFile(join(DIST, file));
+};
+
+/** Opens an address of the site on a host of its own; with `frame`, as these attributes of an iframe. */
+async function visit(t, address, { frame, host: hostOptions, prepare, ...options } = {}) {
+  const course = `<!doctype html><html lang="en"><title>A course</title><link rel="icon" href="data:,">
+    <iframe title="Windtunnel" ${frame} style="border: 0" src="${PREFIX}${address}"></iframe></html>`;
+  const host = await startHost({ prefix: PREFIX, pages: { "/course.html": course }, ...hostOptions });
+  const { page, problems, close } = await newPage(browser, host.origin, options);
+  t.after(() => close().then(host.stop));
+  await prepare?.(page);
+  await page.goto(frame ? `${host.origin}/course.html` : host.url + address);
+  const ours = frame ? await (await page.waitForSelector("iframe")).contentFrame() : page.mainFrame();
+  return { host, page, ours, problems };
+}
+
+/** Returns where the text of an element begins. */
+function textAt(locator) {
+  return locator.evaluate((element) => {
+    const range = document.createRange();
+    range.selectNodeContents(element);
+    const { x, y } = range.getClientRects()[0];
+    return [x, y];
   });
 }
 
-for (const [kind, path] of [["a lesson's link", LESSON], ["a frame", COURSE], ["the start page", ""]]) {
-  for (const colorScheme of ["light", "dark"]) {
-    test(`says what it is before the engine has come: ${kind}, ${colorScheme}`, async () => {
-      hold();
-      const { page, problems, close } = await newPage(browser, host.origin, { colorScheme });
-      await page.goto(host.origin + (path.startsWith("/") ? path : `/${path}`), { waitUntil: "commit" });
-      const frame = path === COURSE ? await ours(page) : page.mainFrame();
-      await frame.getByRole("heading", { name: "Windtunnel" }).waitFor();
-      await frame.getByText(/See how NATS JetStream works/).waitFor();
-      const bar = frame.getByRole("progressbar", { name: /Loading/ });
-      await bar.waitFor();
-      // Half of it has been sent, and no more than that comes.
-      await frame.waitForFunction(() => document.getElementById("loaded").position > 0.4);
-      assert.ok(await bar.evaluate((bar) => bar.position < 0.6));
-      assert.deepEqual(await accessibilityFindings(frame), []);
+function assertNear(found, expected, what) {
+  const isNear = found.every((value, n) => Math.abs(value - expected[n]) <= 2);
+  assert.ok(isNear, `${what} has moved from ${expected} to ${found}`);
+}
 
-      release();
-      await started(frame);
-      await frame.locator("h1").filter({ hasNotText: "Windtunnel" }).first().waitFor({ state: "attached" });
-      assert.equal(await frame.locator("#loading").count(), 0);
-      await frame.locator(path ? ".server" : ".card").first().waitFor();
-      assert.deepEqual(await shifts(frame), []);
-      assertClean(problems);
-      await close();
-    });
+const box = async (locator) => Object.values(await locator.boundingBox());
+const picture = (frame) => frame.locator("#still").getByRole("img");
+
+test("a lesson can be read while the engine comes, and stays in place when it takes over", async (t) => {
+  const [engine, file, asked] = [gate(), gate(), gate()];
+  const read = readAfter(".md", () => (asked.open(), file.reached));
+  const { host, page, problems } = await visit(t, LESSON, { host: { read, halfway: () => engine.reached } });
+  await page.getByRole("progressbar", { name: "Loading the simulator…" }).waitFor();
+  // Half of it has been sent, and no more than that comes.
+  await page.waitForFunction(() => Math.abs(document.getElementById("loaded").position - 0.5) < 0.01);
+  const texts = [
+    page.getByRole("heading", { name: TITLE, level: 1 }),
+    page.getByRole("heading", { name: "A worker takes a task" }),
+    page.locator("p", { hasText: "The shop sends an email" }),
+  ];
+  const places = await Promise.all(texts.map(textAt));
+  const stage = await box(picture(page));
+  assert.deepEqual(await accessibilityFindings(page), []);
+
+  engine.open();
+  await asked.reached;
+  const isCovered = () => Boolean(document.elementFromPoint(100, 100).closest("#still"));
+  assert.ok(await page.evaluate(isCovered), "the text stays until the lesson's file is there");
+  file.open();
+  await started(page);
+  assert.equal(await page.locator("#still, #loading").count(), 0);
+  for (const [n, text] of texts.entries()) assertNear(await textAt(text), places[n], String(text));
+  assertNear(await box(page.locator(".stage__svg")), stage, "the picture");
+  assert.equal(host.served.filter(({ file }) => file.endsWith(".css")).length, 1);
+  assertClean(problems);
+});
+
+test("a click before the engine is not lost, on the start page and at a scene's old address", async (t) => {
+  for (const [address, name] of [["", "Publish an order, and watch it"], ["?scene=one-order", /^Start/]]) {
+    const engine = gate();
+    const options = { host: { halfway: () => engine.reached }, colorScheme: "dark", reducedMotion: "reduce" };
+    const { host, page, problems } = await visit(t, address, options);
+    await page.getByRole("button", { name }).click();
+    await page.getByRole("progressbar", { name: /Your click waits/ }).waitFor();
+    assert.deepEqual(await accessibilityFindings(page), []);
+    engine.open();
+    await started(page);
+    await page.getByTestId("caption").getByText(/checkout.*(publishes|sends)/).first().waitFor();
+    assert.equal(page.url(), host.url + address);
+    assertClean(problems);
   }
+});
+
+for (const [width, height, address, sandbox] of [
+  [700, 520, `${LESSON}?embed=1&theme=dark`, ""],
+  [358, 640, "?embed=1&lesson=3-a-worker-dies", 'sandbox="allow-scripts"'],
+]) {
+  test(`an embed is a still until it is used: ${address} at ${width}x${height} ${sandbox}`, async (t) => {
+    const engine = gate();
+    const { host, page, ours, problems } = await visit(t, address, {
+      frame: `width="${width}" height="${height}" ${sandbox}`,
+      host: { gzip: true, halfway: () => engine.reached, headers: { "Cache-Control": "max-age=600" } },
+      serviceWorkers: "allow",
+    });
+    const start = ours.getByRole("button", { name: "Start the lesson" });
+    for (const part of [start, ours.getByRole("heading", { name: TITLE }), picture(ours)]) {
+      await part.waitFor();
+      const { right, bottom } = await part.evaluate((it) => it.getBoundingClientRect().toJSON());
+      assert.ok(right <= width && bottom <= height, `${part} is in view`);
+    }
+    assert.deepEqual(await accessibilityFindings(ours), []);
+    const files = new Map(host.served.map(({ file, bytes }) => [file, bytes]));
+    assert.deepEqual([...files.keys()].filter((file) => file.startsWith("windtunnel-")), []);
+    const bytes = [...files.values()].reduce((sum, bytes) => sum + bytes);
+    assert.ok(bytes < 66_000, `${bytes} bytes`);
+
+    await start.press("Enter");
+    await ours.waitForFunction(() => document.getElementById("loaded").position > 0.1);
+    await ours.getByRole("progressbar").waitFor();
+    engine.open();
+    await started(ours);
+    await ours.getByRole("region", { name: "This step" }).and(ours.locator(":focus")).waitFor();
+    assert.deepEqual(await page.evaluate(() => navigator.serviceWorker.getRegistrations()), []);
+    assertClean(problems);
+  });
 }
 
-async function ours(page) {
-  const element = await page.waitForSelector("iframe");
-  return element.contentFrame();
+const policy = (text) => ({ host: { headers: { "Content-Security-Policy": text } } });
+const fails = () => Promise.reject(new Error("on purpose"));
+const damaged = async (file) => (file.endsWith(".wasm") ? Buffer.from("no") : readFile(join(DIST, file)));
+const withoutWasm = (page) => page.addInitScript(() => delete globalThis.WebAssembly);
+
+for (const [what, reason, options, sandbox = ""] of [
+  ["a sandbox without CORS", /sandbox.*allow-same-origin.*Access-Control/, { host: { cors: false } }, "allow-scripts"],
+  ["a sandbox without scripts", /needs JavaScript.*allow-scripts/s, {}, "allow-forms"],
+  ["no WebAssembly", /no WebAssembly.*another browser/, { prepare: withoutWasm }],
+  ["a policy against WebAssembly", /policy.*'wasm-unsafe-eval'/, policy("script-src 'self'")],
+  ["a policy against requests", /policy.*connect-src/, policy("connect-src 'none'")],
+  ["a missing module", /404 for windtunnel-.*upload/, { host: { read: readAfter(".wasm", fails) } }],
+  ["a damaged module", /damaged/, { host: { read: damaged } }],
+]) {
+  test(`an embed shows its picture, the reason and the cure: ${what}`, async (t) => {
+    const frame = `width="700" height="520" ${sandbox && `sandbox="${sandbox}"`}`;
+    // An old address has to find its page even so, but without scripts it cannot.
+    const address = sandbox === "allow-forms" ? `${LESSON}?` : "?lesson=3-a-worker-dies&";
+    const { ours } = await visit(t, `${address}embed=1&start=auto`, { frame, ...options });
+    await ours.locator("#panic, #no-script").filter({ hasText: reason }).waitFor();
+    assert.ok(await picture(ours).isVisible());
+    assert.ok(await ours.getByRole("heading", { name: TITLE }).isVisible());
+    assert.equal(await ours.getByRole("progressbar").count(), 0);
+  });
 }
+
+test("a download that breaks off can be tried again, and one that stalls may still end", async (t) => {
+  const engine = gate();
+  let halfway = fails;
+  const { page } = await visit(t, `${LESSON}?embed=1`, {
+    host: { halfway: () => halfway() },
+    prepare: (page) => page.clock.install(),
+  });
+  await picture(page).click();
+  await page.getByRole("alert").getByText(/The download failed. Check your connection/).waitFor();
+  assert.deepEqual(await accessibilityFindings(page), []);
+
+  halfway = () => engine.reached;
+  await page.getByRole("button", { name: "Try again" }).click();
+  await page.waitForURL(/start=auto/);
+  await page.waitForFunction(() => Math.abs(document.getElementById("loaded").position - 0.5) < 1e-6);
+  await page.clock.fastForward("00:30");
+  await page.getByRole("alert").getByText(/The download has stalled/).waitFor();
+  assert.equal(await page.getByRole("progressbar").count(), 0);
+  engine.open();
+  await page.locator("html[data-started]").waitFor();
+  assert.ok(await page.locator("#panic").isHidden());
+});

@@ -2,7 +2,6 @@
 // works framed.
 
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
 import { after, before, test } from "node:test";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -61,12 +60,7 @@ test("its content security policy lets in nothing but its own files", async () =
   }));
   assert.equal(directives["default-src"], "'none'");
   assert.equal(directives["script-src"], "'self' 'wasm-unsafe-eval'");
-  // One inline style, named by its hash: what is seen while the rest is loading.
-  const styles = [...html.matchAll(/<style>(.*?)<\/style>/gs)].map(([, text]) => {
-    return `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
-  });
-  assert.equal(styles.length, 1);
-  assert.equal(directives["style-src"], `'self' ${styles[0]}`);
+  assert.equal(directives["style-src"], "'self'");
   assert.equal(directives["connect-src"], "'self'");
   assert.doesNotMatch(html, /\sintegrity=/);
   assert.doesNotMatch(html, /<script(?![^>]*\ssrc=)/, "no inline script");
@@ -90,19 +84,10 @@ test("the policy is in force: an inline script does not run, a foreign request d
   await close();
 });
 
-test("says so when it cannot start", async () => {
-  const { page, close } = await newPage(browser, host.origin);
-  await page.route("**/*.wasm", (route) => route.abort());
-  await page.goto(host.url);
-  await page.locator("#panic").waitFor({ state: "visible" });
-  assert.match(await page.locator("#panic").textContent(), /could not start/);
-  await close();
-});
-
 test("says what it is to a reader without scripts", async () => {
   const { page, close } = await newPage(browser, host.origin, { javaScriptEnabled: false });
   await page.goto(host.url);
-  assert.match(await page.locator("body").innerText(), /JavaScript/);
+  assert.match(await page.locator("body").innerText(), /See JetStream flow.*needs JavaScript/s);
   await close();
 });
 
@@ -112,8 +97,8 @@ test("axe finds nothing to object to", async () => {
     ["", /See JetStream flow/],
     ["?scene=one-order", /One order, made visible/],
     ["?lesson=2-work-queue", /Work queue/],
-    ["?scene=one-order&embed=1", /^One order, made visible$/],
-    ["?lesson=2-work-queue&embed=1", /^Work queue/],
+    ["?scene=one-order&embed=1&start=auto", /^One order, made visible$/],
+    ["?lesson=2-work-queue&embed=1&start=auto", /^Work queue/],
   ];
   for (const [query, heading] of pages) {
     for (const colorScheme of ["light", "dark"]) {

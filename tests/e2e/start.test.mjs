@@ -79,7 +79,8 @@ test("lessons and scenes are a key away, and the name leads back", async () => {
 });
 
 test("whoever comes with a link, or in a frame, comes to what it leads to", async () => {
-  const queries = ["?embed=1", "?lesson=2-work-queue", "?scene=one-order", "#s=99.AAAA", "?s=99.AAAA"];
+  const embed = "?embed=1&start=auto";
+  const queries = [embed, "?lesson=2-work-queue", "?scene=one-order", "#s=99.AAAA", "?s=99.AAAA"];
   for (const query of queries) {
     const { page, close } = await open(query);
     await page.getByTestId("play").waitFor();

@@ -86,4 +86,4 @@ journey("in an embed, the wheel is left to the page around it", async (page) => 
   await control(page, "Zoom in").click();
   const turn = (svg) => svg.dispatchEvent(new WheelEvent("wheel", { deltaY: 50, cancelable: true }));
   assert.equal(await stage(page).evaluate(turn), true);
-}, { ...still, query: "?scene=one-order&embed=1", viewport: { width: 700, height: 520 } });
+}, { ...still, query: "?scene=one-order&embed=1&start=auto", viewport: { width: 700, height: 520 } });

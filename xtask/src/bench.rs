@@ -22,6 +22,9 @@ pub(crate) struct BenchArgs {
     /// Measure the built page (dist/, or the folder in $DIST): frames, memory after an hour, size
     #[arg(long)]
     page: bool,
+    /// Load the built page on slow 4G: bytes, and the times until it can be read and used
+    #[arg(long)]
+    loading: bool,
     /// Send the same traffic to the real nats-server, the bridge and the engine
     #[arg(long)]
     real: bool,
@@ -35,7 +38,9 @@ pub(crate) fn run(sh: &Shell, args: &BenchArgs) -> Result<()> {
     if args.browser {
         in_browser(sh)
     } else if args.page {
-        built_page(sh)
+        built_page(sh, "benches/page.mjs")
+    } else if args.loading {
+        built_page(sh, "benches/loading.mjs")
     } else if args.real {
         beside_real_server(sh)
     } else {
@@ -43,12 +48,12 @@ pub(crate) fn run(sh: &Shell, args: &BenchArgs) -> Result<()> {
     }
 }
 
-fn built_page(sh: &Shell) -> Result<()> {
+fn built_page(sh: &Shell, script: &str) -> Result<()> {
     require(sh, &[Requirement::Node, Requirement::Browser])?;
     let dist = PathBuf::from(sh.var_os("DIST").unwrap_or_else(|| "dist".into()));
     let is_built = sh.path_exists(dist.join("index.html"));
     ensure!(is_built, "there is no page in {}; `cargo xtask build` makes it", dist.display());
-    Ok(cmd!(sh, "node benches/page.mjs").env("CHROMIUM", requirements::browser()?).run()?)
+    Ok(cmd!(sh, "node {script}").env("CHROMIUM", requirements::browser()?).run()?)
 }
 
 fn in_browser(sh: &Shell) -> Result<()> {

@@ -4,7 +4,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
-use xshell::Shell;
+use xshell::{Shell, cmd};
 
 use crate::page::read_module;
 use crate::util::files_ending_in;
@@ -15,7 +15,12 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     join_style_sheets(sh, folder)?;
     // The progress bar needs the size, because hosts report only the compressed one.
     fill_in(sh, folder, "data-size", &read_module(sh, folder)?.len().to_string())?;
-    list_pages(sh, folder)
+    list_pages(sh, folder)?;
+    if sh.var("TRUNK_PROFILE")? == "release" {
+        let offline = cmd!(sh, "node xtask/offline.mjs {folder}").quiet();
+        offline.run().context("the service worker needs Node, and `npm ci`")?;
+    }
+    Ok(())
 }
 
 /// Replaces the style sheets of index.html by one that contains them all, in the same order.

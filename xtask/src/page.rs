@@ -26,9 +26,7 @@ pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
 
 /// Builds the page for publishing, and checks its module.
 pub(crate) fn build(sh: &Shell) -> Result<()> {
-    if !tools::has_wasm_opt(sh) {
-        require(sh, &[Requirement::Node]).context("wasm-opt comes from npm")?;
-    }
+    require(sh, &[Requirement::Node]).context("wasm-opt and Workbox come from npm")?;
     // Panic messages contain the paths of source files, which would tell visitors who built the page.
     let home = env::home_dir().context("there is no home folder")?;
     let cargo_home = env::var_os("CARGO_HOME").map_or_else(|| home.join(".cargo"), PathBuf::from);

@@ -10,7 +10,6 @@ use crate::util::{executable, probe, root};
 
 const TRUNK: &str = "0.21.14";
 const WASM_BINDGEN: &str = "0.2.130";
-const WASM_OPT: &str = "132";
 const NATS_SERVER: &str = "2.15.1";
 const NATS_PY: &str = "2.16.0";
 const TZDATA: &str = "2026.6";
@@ -55,11 +54,6 @@ fn cargo_install(sh: &Shell, package: &str, program: &str, version: &str) -> Res
         install().run()?;
     }
     Ok(())
-}
-
-/// Returns whether the pinned wasm-opt is on the shell's PATH.
-pub(crate) fn has_wasm_opt(sh: &Shell) -> bool {
-    has_version(sh, "wasm-opt", WASM_OPT)
 }
 
 /// Installs the packages of `package-lock.json`, and puts their programs on the shell's PATH.
@@ -154,6 +148,9 @@ fn prepend_to_path(sh: &Shell, folder: &Path) -> Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// npm installs it, and Trunk checks it.
+    const WASM_OPT: &str = "132";
 
     /// If they disagree, Trunk ignores the tools that it is given and tries to download others.
     #[test]

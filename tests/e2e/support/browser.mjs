@@ -36,13 +36,21 @@ export function launch() {
   });
 }
 
+/** Runs in a page, and hides service workers from it. Playwright's own option makes the page warn. */
+export function hideServiceWorkers() {
+  delete Navigator.prototype.serviceWorker;
+}
+
 /**
  * A new page in a context of its own: empty storage, the given viewport, colour scheme and so on
  * (Playwright's context options). `problems` lists every console error or warning, uncaught exception, failed
  * request, violation of the content security policy, and request to another origin than `origin`.
+ *
+ * Without `serviceWorkers: "allow"` there is no service worker, which would copy the whole site each time.
  */
 export async function newPage(browser, origin, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
+  if (options.serviceWorkers !== "allow") await context.addInitScript(hideServiceWorkers);
   await context.addInitScript(() => {
     addEventListener("securitypolicyviolation", (event) => {
       const { violatedDirective, blockedURI, sourceFile } = event;

@@ -2,9 +2,10 @@
 // (`Access-Control-Allow-Origin: *`), no rewriting, 404 for the rest.
 
 import { createServer } from "node:http";
-import { readFile } from "node:fs/promises";
+import { readFile, readdir, stat } from "node:fs/promises";
 import { extname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
 
 /** The built page: `dist/`, or what $DIST names. */
 export const DIST = process.env.DIST ?? fileURLToPath(new URL("../../../dist/", import.meta.url));
@@ -30,13 +31,30 @@ export function fileFor(path, prefix) {
   return relative === "." || relative.endsWith("/") ? join(relative, "index.html") : relative;
 }
 
+/** Returns all files below a folder, compressed, by their paths. */
+async function packAll(folder) {
+  const packed = new Map();
+  for (const file of await readdir(folder, { recursive: true })) {
+    const path = join(folder, file);
+    if ((await stat(path)).isFile()) packed.set(file, gzipSync(await readFile(path)));
+  }
+  return packed;
+}
+
 /**
  * Serves the built page below `prefix` on a free port of the loopback interface.
  *
  * `pages` are further documents, by path: a course page that frames ours, for instance. `halfway` is awaited
- * when half of a WebAssembly module has been sent.
+ * when half of a WebAssembly module has been sent; if it fails, the connection breaks. `headers` are sent with
+ * every file. `read` returns the bytes of a file in place of the disk, or throws for a 404. `gzip` compresses
+ * as GitHub Pages does. The result's `served` lists the files that were sent, with their bytes.
  */
-export async function startHost({ dist = DIST, prefix = "/", pages = {}, cors = true, halfway } = {}) {
+export async function startHost(options = {}) {
+  const { dist = DIST, prefix = "/", pages = {}, cors = true, halfway, gzip } = options;
+  const { read = (file) => readFile(join(dist, file)) } = options;
+  const served = [];
+  // Compressed beforehand, so that it takes no time that a benchmark would count.
+  const packed = gzip && (await packAll(dist));
   const server = createServer(async (request, response) => {
     const path = new URL(request.url, "http://host").pathname;
     const headers = cors ? { "Access-Control-Allow-Origin": "*" } : {};
@@ -47,7 +65,9 @@ export async function startHost({ dist = DIST, prefix = "/", pages = {}, cors = 
     const file = fileFor(path, prefix);
     try {
       if (file === null) throw new Error("outside");
-      const body = await readFile(join(dist, file));
+      const body = packed ? packed.get(file) : await read(file);
+      served.push({ file, bytes: body.length });
+      Object.assign(headers, options.headers, packed && { "Content-Encoding": "gzip" });
       const type = TYPES[extname(file)] ?? "application/octet-stream";
       response.writeHead(200, { ...headers, "Content-Type": type, "Content-Length": body.length });
       if (halfway && file.endsWith(".wasm")) {
@@ -59,6 +79,7 @@ export async function startHost({ dist = DIST, prefix = "/", pages = {}, cors = 
         response.end(body);
       }
     } catch {
+      if (response.headersSent) return response.destroy();
       response.writeHead(404, { ...headers, "Content-Type": TYPES[".txt"] }).end("not found");
     }
   });
@@ -67,6 +88,7 @@ export async function startHost({ dist = DIST, prefix = "/", pages = {}, cors = 
   return {
     origin,
     url: origin + prefix,
+    served,
     async stop() {
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));

@@ -1,0 +1,107 @@
+// Loads the built site on slow 4G, from a host that compresses and caches like GitHub Pages, and prints the
+// bytes and the times until it can be read and used. `cargo xtask bench --loading` runs it; $DIST names
+// another build than dist/.
+
+import { hideServiceWorkers, launch } from "../tests/e2e/support/browser.mjs";
+import { startHost } from "../tests/e2e/support/host.mjs";
+
+/** Bytes per second, and milliseconds per request. */
+const SLOW_4G = { downloadThroughput: 1_470_000 / 8, uploadThroughput: 675_000 / 8, latency: 562 };
+const LESSON = "lesson-3-a-worker-dies.html";
+const EMBED = `${LESSON}?embed=1`;
+
+/** Runs in the page: notes when the engine has taken over. */
+function instrument() {
+  addEventListener("windtunnel:started", () => (globalThis.startedAt = performance.now()));
+}
+
+async function newTab({ isSlow = true, hasWorker = false } = {}) {
+  const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, reducedMotion: "reduce" });
+  await context.addInitScript(instrument);
+  if (!hasWorker) await context.addInitScript(hideServiceWorkers);
+  const page = await context.newPage();
+  page.setDefaultTimeout(120_000);
+  const devtools = await context.newCDPSession(page);
+  await devtools.send("Network.enable");
+  const slowDown = () => devtools.send("Network.emulateNetworkConditions", { offline: false, ...SLOW_4G });
+  if (isSlow) await slowDown();
+  host.served.length = 0;
+  return { page, slowDown, close: () => context.close() };
+}
+
+const until = async (frame, read) => (await frame.waitForFunction(read, null, { polling: 250 })).jsonValue();
+const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`;
+
+function traffic() {
+  const bytes = host.served.reduce((sum, { bytes }) => sum + bytes, 0);
+  return `${Math.round(bytes / 1000).toLocaleString("en")} kB in ${host.served.length} requests`;
+}
+
+/** Returns when the page's still was painted, counted from the request for the page. */
+function painted(page) {
+  return until(page, () => {
+    const paint = performance.getEntriesByName("first-contentful-paint")[0]?.startTime;
+    // An old address fetches the page that has its still.
+    const still = performance.getEntriesByType("resource").find(({ name }) => name.endsWith(".html"));
+    const isShown = globalThis.startedAt || document.getElementById("still")?.checkVisibility();
+    return isShown && paint && Math.max(paint, still?.responseEnd ?? 0);
+  });
+}
+
+async function measure(what, page, address, { starts = true } = {}) {
+  await page.goto(host.url + address, { waitUntil: starts ? "commit" : "networkidle" });
+  const readable = seconds(await painted(page));
+  const runs = starts ? seconds(await until(page, () => globalThis.startedAt)) : "";
+  console.log(`| ${what} | ${readable} | ${runs} | ${traffic()} |`);
+}
+
+async function firstVisit(what, address, options) {
+  const { page, close } = await newTab();
+  await measure(what, page, address, options);
+  await close();
+}
+
+async function secondVisit() {
+  const { page, slowDown, close } = await newTab({ isSlow: false, hasWorker: true });
+  await page.goto(host.url);
+  await until(page, () => navigator.serviceWorker.controller?.state === "activated");
+  console.log(`| the start page, and all that is kept for offline use | | | ${traffic()} |`);
+  host.served.length = 0;
+  await slowDown();
+  await measure("a lesson after that", page, LESSON);
+  await close();
+}
+
+/** Counts the bytes of a course page with ten embeds, before and after two of them are started. */
+async function tenEmbeds(what, path) {
+  const { page, close } = await newTab({ isSlow: false });
+  await page.goto(host.origin + path, { waitUntil: "networkidle" });
+  console.log(`| ${what}, untouched | | | ${traffic()} |`);
+  for (const frame of page.mainFrame().childFrames().slice(0, 2)) {
+    await frame.locator("#start").click();
+    await until(frame, () => globalThis.startedAt);
+  }
+  console.log(`| the same, two of them started | | | ${traffic()} |`);
+  await close();
+}
+
+function course(attributes) {
+  const frame = `<iframe src="/${EMBED}" width="700" height="520" ${attributes}></iframe>`;
+  return `<!doctype html><link rel="icon" href="data:,">${frame.repeat(10)}`;
+}
+
+const pages = { "/plain": course(""), "/sandboxed": course('sandbox="allow-scripts"') };
+const host = await startHost({ pages, gzip: true, headers: { "Cache-Control": "max-age=600" } });
+const browser = await launch();
+try {
+  console.log("| | can be read | engine runs | with gzip |\n|---|---:|---:|---:|");
+  await firstVisit("the start page", "");
+  await firstVisit("a lesson", LESSON);
+  await firstVisit("a lesson at its old address", "?lesson=3-a-worker-dies");
+  await firstVisit("an untouched embed", EMBED, { starts: false });
+  await secondVisit();
+  await tenEmbeds("ten embeds", "/plain");
+  await tenEmbeds("ten sandboxed embeds", "/sandboxed");
+} finally {
+  await Promise.all([browser.close(), host.stop()]);
+}
