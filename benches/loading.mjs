@@ -16,7 +16,7 @@ function instrument() {
 }
 
 async function newTab({ isSlow = true, hasWorker = false } = {}) {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, reducedMotion: "reduce" });
+  const context = await browser.newContext({ viewport: { width: 1280, height: 720 } });
   await context.addInitScript(instrument);
   if (!hasWorker) await context.addInitScript(hideServiceWorkers);
   const page = await context.newPage();

@@ -1,4 +1,4 @@
-// Decides when the engine loads, shows how much of it has come or why it cannot, and lets it take the place of
+// Decides when the engine loads, shows how much of it has come or why it cannot, and lets it replace
 // the static page, #still. A file of its own because the page's content security policy allows no inline
 // script; no module, because a sandboxed frame gets modules only from a host that sends CORS headers.
 //
@@ -275,7 +275,7 @@
     navigator.serviceWorker?.register(worker).catch((error) => console.info("Not kept for offline:", error));
   }
 
-  /** Reloads the page when `trunk serve` has rebuilt it. Other hosts leave the placeholder in `data-reload`. */
+  /** Reloads the page when `trunk serve` has rebuilt it. Other hosts do not fill in `data-reload`. */
   function reloadAfterBuilds() {
     const base = engine.dataset.reload;
     if (!base.startsWith("/")) return;

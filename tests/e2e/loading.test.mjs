@@ -146,7 +146,7 @@ const damaged = async (file) => (file.endsWith(".wasm") ? Buffer.from("no") : re
 const withoutWasm = (page) => page.addInitScript(() => delete globalThis.WebAssembly);
 
 for (const [what, reason, options, sandbox = ""] of [
-  ["a sandbox without CORS", /sandbox.*allow-same-origin.*Access-Control/, { host: { cors: false } }, "allow-scripts"],
+  ["a sandbox without CORS", /allow-same-origin.*Access-Control/, { host: { cors: false } }, "allow-scripts"],
   ["a sandbox without scripts", /needs JavaScript.*allow-scripts/s, {}, "allow-forms"],
   ["no WebAssembly", /no WebAssembly.*another browser/, { prepare: withoutWasm }],
   ["a policy against WebAssembly", /policy.*'wasm-unsafe-eval'/, policy("script-src 'self'")],

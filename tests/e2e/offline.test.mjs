@@ -34,7 +34,7 @@ async function firstVisit(t, read) {
 /** Returns the text of a file as the page gets it; null if it gets none. */
 const get = (page, url) => page.evaluate((url) => fetch(url).then((got) => got.text(), () => null), url);
 
-test("lessons, scenes and demonstrations work after one visit, and pictures once they were used", async (t) => {
+test("lessons, scenes and demonstrations work after one visit, and pictures once used", async (t) => {
   const { host, page, problems } = await firstVisit(t);
   assert.deepEqual(host.served.filter(({ file }) => file.startsWith("stills/")), []);
   assert.match(await get(page, PICTURE), /PNG/);
@@ -62,7 +62,8 @@ function laterBuild(t) {
   t.after(() => rmSync(folder, { recursive: true }));
   cpSync(DIST, folder, { recursive: true });
   for (const file of [LESSON, UNUSED, "new.html"]) writeFileSync(join(folder, file), "later");
-  execFileSync(process.execPath, [fileURLToPath(new URL("../../xtask/offline.mjs", import.meta.url)), folder]);
+  const script = fileURLToPath(new URL("../../xtask/offline.mjs", import.meta.url));
+  execFileSync(process.execPath, [script, folder]);
   return folder;
 }
 

@@ -45,7 +45,7 @@ async function packAll(folder) {
  * Serves the built page below `prefix` on a free port of the loopback interface.
  *
  * `pages` are further documents, by path: a course page that frames ours, for instance. `halfway` is awaited
- * when half of a WebAssembly module has been sent; if it fails, the connection breaks. `headers` are sent with
+ * when half of a WebAssembly module has been sent; if it fails, the connection breaks. `headers` go with
  * every file. `read` returns the bytes of a file in place of the disk, or throws for a 404. `gzip` compresses
  * as GitHub Pages does. The result's `served` lists the files that were sent, with their bytes.
  */
