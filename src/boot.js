@@ -200,6 +200,8 @@
 
   function showPanic(error) {
     if (!isPanic(error)) return;
+    clearTimeout(stallTimer);
+    if (byId("loading")) byId("loading").hidden = true;
     byId("panic").textContent =
       "Windtunnel has stopped because of an internal error. Reload the page to start again.";
     byId("panic").hidden = false;
@@ -239,8 +241,6 @@
     for (const id of ["still", "loading"]) byId(id)?.remove();
     byId("panic").hidden = true;
     root.dataset.started = "";
-    addEventListener("error", (event) => showPanic(event.error));
-    addEventListener("unhandledrejection", (event) => showPanic(event.reason));
 
     // The reader of an embed may have gone on in the page around it.
     if (focused?.id && !focused.isConnected && document.hasFocus()) {
@@ -298,6 +298,8 @@
     // Without that still, the progress bar is alone.
     if (page) borrowStill(page).catch(() => {});
     reloadAfterBuilds();
+    addEventListener("error", (event) => showPanic(event.error));
+    addEventListener("unhandledrejection", (event) => showPanic(event.reason));
     addEventListener("click", onClick);
     addEventListener("focusin", ({ target }) => (focused = target));
     addEventListener("windtunnel:load", load);
