@@ -29,6 +29,7 @@ pub mod link;
 #[cfg(test)]
 mod link_tests;
 pub mod model;
+pub mod page;
 mod parse;
 mod play;
 pub mod prose;

@@ -7,13 +7,14 @@
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
 //! `camera`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
-//! `inspect`, `lesson_panel`, `results`, `player`, `what_if`.
+//! `inspect`, `lesson_panel`, `results`, `player`, `what_if`, `embed`, `write`.
 
 pub mod actions;
 pub mod base;
 pub mod camera;
 pub mod caption;
 pub mod diagram;
+pub mod embed;
 pub mod events;
 pub mod inspect;
 mod layout;
@@ -26,6 +27,7 @@ pub mod shapes;
 pub mod side_panel;
 pub mod stage;
 pub mod what_if;
+pub mod write;
 
 pub use base::entity::Entity;
 pub use base::palette::Token;

@@ -4,6 +4,7 @@ pub(crate) mod add_menu;
 pub(crate) mod buttons;
 pub(crate) mod command_link;
 pub(crate) mod context_menu;
+mod embed_tab;
 pub(crate) mod entity_link;
 pub(crate) mod fault_levels;
 pub(crate) mod faults;

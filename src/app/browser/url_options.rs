@@ -1,4 +1,5 @@
-//! The options in the address: `?scene=NAME`, `?lesson=FILE`, `?embed=1`, `?theme=dark|light|auto`,
+//! The options in the address: `?write`, `?panels=wire,console`,
+//! `?scene=NAME`, `?lesson=FILE`, `?embed=1`, `?theme=dark|light|auto`,
 //! `?motion=reduce`, `?present=1`, `?author`, `?resume`, and a shared session as `#s=…` (or `?s=…`, for hosts
 //! that drop fragments), or a third-party lesson as `#md=…`.
 
@@ -18,6 +19,10 @@ pub(crate) struct UrlOptions {
     pub(crate) present: bool,
     /// True if failed conditions of a lesson are shown, for its author.
     pub(crate) author: bool,
+    /// True for the page *Write a lesson*.
+    pub(crate) write: bool,
+    /// The names of the drawer's tabs that are offered, with commas between them; none for all.
+    pub(crate) panels: Option<String>,
     /// The theme that the host page wants.
     pub(crate) theme: Option<Theme>,
     /// True if motion is reduced whatever the system prefers.
@@ -52,6 +57,8 @@ impl UrlOptions {
             embed: get("embed").is_some_and(|value| value != "0"),
             present: get("present").is_some_and(|value| value != "0"),
             author: get("author").is_some(),
+            write: get("write").is_some(),
+            panels: get("panels"),
             theme: get("theme").and_then(|theme| theme.parse().ok()),
             reduce_motion: get("motion").is_some_and(|value| value == "reduce"),
             scene: get("scene"),
@@ -72,6 +79,13 @@ pub(crate) fn was_presenting() -> Option<bool> {
 pub(crate) fn base_url() -> String {
     let location = window().location();
     [location.origin(), location.pathname()].map(Result::unwrap_or_default).concat()
+}
+
+/// Returns the address of the folder with all pages, with a slash at its end.
+pub(crate) fn site_url() -> String {
+    let mut url = base_url();
+    url.truncate(url.rfind('/').map_or(0, |slash| slash + 1));
+    url
 }
 
 /// Returns whether this page was reloaded or returned to.

@@ -61,17 +61,29 @@ pub(super) fn Drawer(
         DrawerTab::Console => view! { <Console/> }.into_any(),
         DrawerTab::Legend => view! { <Legend/> }.into_any(),
     };
+    // A task that is done at the console needs it, whatever the host has chosen.
+    let tabs = Memo::new(move |_| {
+        let needs_console =
+            player.model.read().lesson.as_ref().is_some_and(|view| view.panels.console);
+        let is_needed =
+            |tab| open.get() == Some(tab) || (needs_console && tab == DrawerTab::Console);
+        DrawerTab::ALL
+            .iter()
+            .copied()
+            .filter(|&tab| panels.offers(tab) || is_needed(tab))
+            .collect::<Vec<_>>()
+    });
     let is_open = Memo::new(move |_| open.get().is_some());
     let close = move |_| {
         open.get_untracked().into_iter().for_each(focus_tab);
         panels.tab.set(None);
     };
     view! {
-        <section class="drawer" aria-label="Drawer">
+        <section class="drawer" aria-label="Drawer" hidden=move || tabs.read().is_empty()>
             {move || is_open.get().then(|| view! { <Splitter height/> })}
             <div class="drawer__row">
                 <div class="drawer__tabs" role="tablist" aria-label="Drawer">
-                    {DrawerTab::ALL.iter().map(|&tab| view! { <Tab tab/> }).collect_view()}
+                    <For each=move || tabs.get() key=|tab| tab.name() children=move |tab| view! { <Tab tab tabs/> }/>
                 </div>
                 <button
                     type="button"
@@ -104,7 +116,7 @@ pub(super) fn Drawer(
 }
 
 fn tab_id(tab: DrawerTab) -> String {
-    format!("tab-{}", tab.name().to_lowercase())
+    format!("tab-{}", tab.id())
 }
 
 fn focus_tab(tab: DrawerTab) {
@@ -115,11 +127,11 @@ fn focus_tab(tab: DrawerTab) {
 
 /// A tab. A press opens it, or closes the drawer; the arrow keys lead to its neighbours.
 #[component]
-fn Tab(tab: DrawerTab) -> impl IntoView {
+fn Tab(tab: DrawerTab, tabs: Memo<Vec<DrawerTab>>) -> impl IntoView {
     let screen = expect_context::<Screen>();
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
-    let is_stop = move || panels.tab.get().or_else(|| DrawerTab::ALL.first().copied()) == Some(tab);
+    let is_stop = move || panels.tab.get().or_else(|| tabs.read().first().copied()) == Some(tab);
     let press = move |_| {
         panels.toggle_tab(tab);
         // Elsewhere, letters are shortcuts. On a phone, the keyboard would cover the output.
@@ -128,13 +140,14 @@ fn Tab(tab: DrawerTab) -> impl IntoView {
         }
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
+        let tabs = tabs.get_untracked();
         let by = match event.key().as_str() {
             "ArrowRight" => 1,
-            "ArrowLeft" => DrawerTab::ALL.len() - 1,
+            "ArrowLeft" => tabs.len() - 1,
             _ => return,
         };
         event.prevent_default();
-        let from_here = DrawerTab::ALL.iter().cycle().skip_while(|other| **other != tab);
+        let from_here = tabs.iter().cycle().skip_while(|other| **other != tab);
         from_here.copied().nth(by).into_iter().for_each(focus_tab);
     };
     view! {

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::about_scene::AboutScene;
-use super::lesson::{Steps, ThirdPartyMark};
+use super::lesson::Steps;
 use super::scene_menu::SceneMenu;
 use crate::app::actions::add_menu::AddMenu;
 use crate::app::actions::faults::FaultsMenu;
@@ -51,7 +51,6 @@ pub(crate) fn Header(
             <div class="header__place">
                 {(!embed).then(|| view! { <Brand/> })}
                 <h1 class:unseen=has_scene_menu>{title}</h1>
-                <ThirdPartyMark/>
                 {move || has_scene_menu().then(|| view! { <SceneMenu/> })}
             </div>
             <div class="header__about">

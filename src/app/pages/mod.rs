@@ -11,3 +11,4 @@ pub(crate) mod scene_menu;
 pub(crate) mod shell;
 pub(crate) mod start;
 pub(crate) mod workspace;
+mod write;

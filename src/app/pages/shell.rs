@@ -15,6 +15,7 @@ use super::lesson::go_to_next_lesson;
 use super::lesson_cards::LessonsDialog;
 use super::start::Start;
 use super::workspace::Workspace;
+use super::write::WritePage;
 use crate::app::actions::present;
 use crate::app::actions::share::ShareDialog;
 use crate::app::browser::dom::query;
@@ -28,7 +29,7 @@ use crate::app::state::keys::{KeyAction, action_of};
 use crate::app::state::language::CodeLanguage;
 use crate::app::state::lesson_loader::LessonLoader;
 use crate::app::state::overlays::Overlays;
-use crate::app::state::panels::{OpenPanels, Panels};
+use crate::app::state::panels::{DrawerTab, OpenPanels, Panels};
 use crate::app::state::progress::ProgressStore;
 use crate::app::state::session::SessionStore;
 use crate::app::widgets::popover;
@@ -38,6 +39,9 @@ use crate::app::widgets::popover;
 pub(crate) fn Shell() -> impl IntoView {
     let options = UrlOptions::read();
     let theme = use_theme(options.theme);
+    if options.write && !options.embed {
+        return view! { <WritePage theme/> }.into_any();
+    }
     // In a frame, the host page chooses what is shown.
     let sessions = (!is_framed()).then(SessionStore::new);
     let saved = sessions.and_then(|store| store.to_restore(&options, is_revisit()));
@@ -63,7 +67,7 @@ pub(crate) fn Shell() -> impl IntoView {
         return view! { <Start theme can_resume/> }.into_any();
     }
     let open = saved.map_or_else(OpenPanels::default, |saved| saved.panels);
-    let panels = Panels::new(open, player.drawer_tab);
+    let panels = Panels::new(open, player.drawer_tab, options.panels.as_deref());
     provide_context(panels);
     if let Some(store) = sessions {
         autosave::session(player, panels, store);
@@ -130,6 +134,8 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
                 player.dispatch(command);
             }
             KeyAction::Help => panels.help.update(|open| *open = !*open),
+            KeyAction::Console if !panels.offers(DrawerTab::Console) => return,
+            KeyAction::Tab(tab) if !panels.offers(tab) => return,
             KeyAction::Console => player.prompt.set(Some(String::new())),
             KeyAction::Present => present::toggle(player),
             KeyAction::Text if loader.in_lesson.get_untracked() => {

@@ -44,7 +44,7 @@ pub(crate) struct LessonLoader {
     /// The check of a third-party lesson.
     pub(crate) reviewer: Reviewer,
     /// The third-party lesson that was opened last.
-    pub(crate) third_party: RwSignal<Option<ThirdParty>>,
+    third_party: RwSignal<Option<ThirdParty>>,
     /// The lesson's file.
     file: RwSignal<Option<String>>,
     /// The demonstrations that led here, the latest last: each with the state in which it was left.
@@ -119,6 +119,13 @@ impl LessonLoader {
             }
         });
         this
+    }
+
+    /// Returns the lesson that is shown, if it is a third party's.
+    pub(crate) fn shown_third_party(self) -> Option<ThirdParty> {
+        let is_shown =
+            self.lesson.with(|view| view.as_ref().is_some_and(|view| view.is_third_party));
+        is_shown.then(|| self.third_party.get()).flatten()
     }
 
     /// Checks a third-party lesson, then opens it. If it cannot be played, `error` says why, and the page

@@ -33,6 +33,19 @@ impl DrawerTab {
             Self::Legend => "Legend",
         }
     }
+
+    /// Returns its name in the option `panels`.
+    pub(crate) fn id(self) -> String {
+        self.name().to_lowercase()
+    }
+
+    /// Returns the tabs in the value of that option, in their order; all of them without the option.
+    fn named(names: Option<&str>) -> Vec<Self> {
+        let is_named = |tab: &Self| {
+            names.is_none_or(|names| names.split(',').any(|name| name.trim() == tab.id()))
+        };
+        Self::ALL.iter().copied().filter(is_named).collect()
+    }
 }
 
 /// The state of the drawer, as it is saved with a session.
@@ -50,6 +63,8 @@ pub(crate) struct OpenPanels {
 pub(crate) struct Panels {
     /// The open tab of the drawer; none if it is closed.
     pub(crate) tab: RwSignal<Option<DrawerTab>>,
+    /// The tabs that the address asks for. A lesson or a command may open others.
+    offered: StoredValue<Vec<DrawerTab>>,
     /// The height of the open drawer in percent of the window's, if the user has changed it.
     pub(crate) height: RwSignal<Option<u8>>,
     /// True if a talk shows the lesson's column of text.
@@ -66,10 +81,15 @@ pub(crate) struct Panels {
 
 impl Panels {
     /// Opens the drawer as it was saved, and no dialog. The player's handle shares the signal of the tab.
-    pub(crate) fn new(open: OpenPanels, tab: RwSignal<Option<DrawerTab>>) -> Self {
+    pub(crate) fn new(
+        open: OpenPanels,
+        tab: RwSignal<Option<DrawerTab>>,
+        offered: Option<&str>,
+    ) -> Self {
         tab.set(open.tab);
         Self {
             tab,
+            offered: StoredValue::new(DrawerTab::named(offered)),
             height: RwSignal::new(open.height),
             text: RwSignal::new(false),
             inspector: RwSignal::new(false),
@@ -77,6 +97,11 @@ impl Panels {
             share: RwSignal::new(false),
             lessons: RwSignal::new(false),
         }
+    }
+
+    /// Returns whether the user can open a tab.
+    pub(crate) fn offers(self, tab: DrawerTab) -> bool {
+        self.offered.read_value().contains(&tab)
     }
 
     /// Opens the drawer on a tab.

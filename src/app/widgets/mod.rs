@@ -1,7 +1,9 @@
 //! Small, general components: dialogs, popovers, icons, SVG drawings.
 
+pub(crate) mod copy_field;
 pub(crate) mod dialog;
 pub(crate) mod drag_number;
 pub(crate) mod icon;
 pub(crate) mod popover;
 pub(crate) mod svg;
+pub(crate) mod tabs;

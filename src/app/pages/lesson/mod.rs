@@ -25,7 +25,6 @@ use text::Text;
 
 pub(super) use navigation::go_to_next_lesson;
 pub(super) use steps::Steps;
-pub(super) use third_party::ThirdPartyMark;
 
 /// The column of text.
 #[component]

@@ -10,7 +10,7 @@ use crate::view::model::lesson::{LessonItem, LessonView, NextStep};
 
 use super::code::CodePanel;
 use super::navigation::Ending;
-use super::third_party::ReviewNotes;
+use super::third_party::ThirdPartyNotes;
 use super::{CurrentLesson, parts};
 use crate::app::browser::dom::{closest, query};
 use crate::app::state::handle::PlayerHandle;
@@ -71,7 +71,7 @@ pub(super) fn Text(
             // Above the column, so that it is in view wherever the reader is.
             {move || changed.get().map(|why| changed_world(player, why))}
             <div class="read" class:still=player.reduced_motion node_ref=column on:scroll=move |_| look() data-testid="beat" tabindex="0" role="region" aria-label="This step">
-                <ReviewNotes/>
+                <ThirdPartyNotes/>
                 {move || {
                     let waiting = heading.with(Option::is_none);
                     waiting.then(|| view! { <p class="quiet" role="status">"Loading the lesson…"</p> })

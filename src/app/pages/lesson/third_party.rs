@@ -4,31 +4,18 @@ use leptos::prelude::*;
 
 use crate::app::state::lesson_loader::LessonLoader;
 
-fn is_third_party(loader: LessonLoader) -> Memo<bool> {
-    Memo::new(move |_| {
-        loader.lesson.with(|view| view.as_ref().is_some_and(|view| view.is_third_party))
-    })
-}
-
-/// The mark beside the title of such a lesson.
+/// The progress of the check, the mark of such a lesson, and a warning if the check has found errors.
 #[component]
-pub(crate) fn ThirdPartyMark() -> impl IntoView {
-    let is_shown = is_third_party(expect_context());
-    let why = "This lesson was not written by the authors of Windtunnel.";
-    move || {
-        is_shown
-            .get()
-            .then(|| view! { <span class="third-party" title=why>"Third-party lesson"</span> })
-    }
-}
-
-/// The progress of its check, and a warning if that has found errors.
-#[component]
-pub(super) fn ReviewNotes() -> impl IntoView {
+pub(super) fn ThirdPartyNotes() -> impl IntoView {
     let loader = expect_context::<LessonLoader>();
-    let is_shown = is_third_party(loader);
+    let errors = Memo::new(move |_| loader.shown_third_party().map(|lesson| lesson.errors));
+    let mark = move || {
+        errors.read().is_some().then(|| {
+            view! { <p class="third-party"><b>"Third-party lesson"</b>", not by Windtunnel’s authors"</p> }
+        })
+    };
     let warning = move || {
-        let errors = loader.third_party.get().filter(|_| is_shown.get())?.errors;
+        let errors = errors.get()?;
         let count = match errors.len() {
             0 => return None,
             1 => "an error".to_owned(),
@@ -42,5 +29,5 @@ pub(super) fn ReviewNotes() -> impl IntoView {
             </details>
         })
     };
-    view! { {loader.reviewer.view()} {warning} }
+    view! { {loader.reviewer.view()} {mark} {warning} }
 }

@@ -1,0 +1,32 @@
+//! The names of the site's static pages. They all lie beside `index.html`, so relative URLs hold on each.
+
+use super::index::DEMOS;
+
+/// The page for an embed of something that has no page of its own.
+pub const EMBED: &str = "embed.html";
+
+/// Returns the page of a published lesson or demonstration, given its file with or without `.md`.
+pub fn of_lesson(file: &str) -> String {
+    let stem = file.trim_end_matches(".md");
+    match stem.strip_prefix(DEMOS) {
+        Some(name) => format!("demo-{name}.html"),
+        None => format!("lesson-{stem}.html"),
+    }
+}
+
+/// Returns the page of a scene.
+pub fn of_scene(name: &str) -> String {
+    format!("scene-{name}.html")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_names_that_other_sites_link_to_stay_the_same() {
+        assert_eq!(of_lesson("3-a-worker-dies.md"), "lesson-3-a-worker-dies.html");
+        assert_eq!(of_lesson("demos/split-brain"), "demo-split-brain.html");
+        assert_eq!(of_scene("one-order"), "scene-one-order.html");
+    }
+}
