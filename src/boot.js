@@ -307,7 +307,9 @@
       isRefused ||= event.effectiveDirective === "connect-src";
     });
     // Another shared session changes only the fragment of the address, for which browsers load no page.
-    addEventListener("hashchange", () => location.hash.startsWith("#s=") && location.reload());
+    // An embed opens another third-party lesson in place, as the author's preview needs.
+    const needsReload = isEmbed ? /^#s=/ : /^#(s|md)=/;
+    addEventListener("hashchange", () => needsReload.test(location.hash) && location.reload());
     if (!isEmbed || options.get("start") === "auto") load();
   }
 }
