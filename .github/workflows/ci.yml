@@ -58,6 +58,9 @@ jobs:
           path: target/tools
           key: tools-${{ runner.os }}-${{ hashFiles('xtask/src/tools.rs', 'tests/e2e/mkdocs/requirements.txt') }}
       - run: .ci/run
+        env:
+          # Link previews need the whole address of their pictures. For a domain of your own, set the variable.
+          SITE_URL: ${{ vars.SITE_URL || format('https://{0}.github.io/{1}/', github.repository_owner, github.event.repository.name) }}
       - uses: actions/upload-pages-artifact@v3
         with:
           path: dist

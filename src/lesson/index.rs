@@ -15,6 +15,13 @@ pub const LAST_LESSON: u32 = 100;
 const CELLS: u64 = 9;
 /// The maximum number of tapes on a card.
 const TAPES: usize = 3;
+/// The subjects of the lessons, in their order, with the kind of tape that tells a lesson's subject.
+const SUBJECTS: [(&str, &str); 4] = [
+    ("", "Streams and work queues"),
+    ("kv", "Key-value buckets"),
+    ("object", "Object stores"),
+    ("mirror", "Mirrors and sources"),
+];
 
 /// A lesson in the list, as described by the front matter of its file.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -32,6 +39,29 @@ pub struct Entry {
     pub minutes: u32,
     /// Its streams when they hold the most messages, in the format of [`tapes`].
     pub tapes: Vec<String>,
+}
+
+impl Entry {
+    /// Returns the kind of each tape, and for each of its cells whether it holds a message.
+    pub fn cells(&self) -> impl Iterator<Item = (&str, impl Iterator<Item = bool>)> {
+        self.tapes.iter().map(|tape| {
+            let (kind, cells) = tape.split_once(' ').unwrap_or(("", tape));
+            (kind, cells.chars().map(|cell| cell == '#'))
+        })
+    }
+}
+
+/// Groups the lessons by their subjects, and returns each subject's name with its lessons.
+pub fn by_subject(entries: &[Entry]) -> Vec<(&'static str, Vec<&Entry>)> {
+    let mut groups = SUBJECTS.map(|(_, name)| (name, Vec::new()));
+    let mut reached = 0;
+    for entry in entries {
+        let has = |kind: &str| entry.tapes.iter().any(|tape| tape.starts_with(kind));
+        // The order of the course counts: a lesson after one on mirrors is in the same group.
+        reached = reached.max(SUBJECTS.iter().rposition(|(kind, _)| has(kind)).unwrap_or(0));
+        groups[reached].1.push(entry);
+    }
+    groups.into_iter().filter(|(_, entries)| !entries.is_empty()).collect()
 }
 
 /// Parses the list.
@@ -91,6 +121,11 @@ fn kind(config: &StreamConfig) -> &'static str {
 
 /// The folder of the demonstrations. The names of their files begin with it.
 pub const DEMOS: &str = "demos/";
+
+/// Returns the path in the site of a lesson, a demonstration or a list of them.
+pub fn path(file: &str) -> String {
+    if file.starts_with(DEMOS) { file.to_owned() } else { format!("lessons/{file}") }
+}
 
 /// Returns whether a name can be a lesson's file, which must be in the lessons' folder, or a demonstration's.
 pub fn is_file_name(name: &str) -> bool {

@@ -9,7 +9,7 @@
 //!   [`advice`]: warnings for authors, with [`guessing`] for their questions.
 //! * [`attempt`]: what a learner's try at a task leads to; [`wrong_ways`]: tries that should not count.
 //! * [`third_party`]: lessons from other authors, which are checked within limits before they are shown.
-//! * [`index`]: the list of published lessons.
+//! * [`index`]: the list of published lessons; [`page`]: the names of their pages.
 //! * [`link`]: a session as a link.
 //! * [`show`]: the events a step is about, and the panels it needs.
 //!

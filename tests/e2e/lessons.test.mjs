@@ -304,7 +304,7 @@ test("the list of lessons opens one", async () => {
   assert.deepEqual(await accessibilityFindings(page), []);
   await cards.nth(1).press("Enter");
   await page.getByRole("heading", { name: LESSONS[1].title, exact: true }).waitFor();
-  assert.match(page.url(), /\?lesson=2-work-queue$/);
+  assert.match(page.url(), /\/lesson-2-work-queue\.html$/);
   assertClean(problems);
   await close();
 });

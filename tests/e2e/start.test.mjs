@@ -67,12 +67,12 @@ test("lessons and scenes are a key away, and the name leads back", async () => {
   await page.locator(".card").nth(LESSONS.length).waitFor();
   await page.getByRole("link", { name: /^A work queue/ }).click();
   await page.locator(".tape", { hasText: "TASKS" }).waitFor();
-  assert.match(page.url(), /\?scene=work-queue$/);
+  assert.match(page.url(), /\/scene-work-queue\.html$/);
   await page.goBack();
   await page.locator(".card").nth(LESSONS.length).waitFor();
   await page.getByRole("link", { name: "Open the sandbox" }).click();
   await page.getByTestId("first-step").waitFor();
-  assert.match(page.url(), /\?scene=one-order$/);
+  assert.match(page.url(), /\/scene-one-order\.html$/);
   assert.equal(await page.locator("h1").last().textContent(), "One order, made visible");
   assertClean(problems);
   await close();

@@ -7,7 +7,7 @@ use anyhow::{Context, Result, ensure};
 use xshell::{Shell, cmd};
 
 use crate::page::read_module;
-use crate::util::files_ending_in;
+use crate::util::{build_binary, files_ending_in};
 
 /// Runs the steps. Each builds on those before it.
 pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
@@ -15,6 +15,7 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     join_style_sheets(sh, folder)?;
     // The progress bar needs the size, because hosts report only the compressed one.
     fill_in(sh, folder, "data-size", &read_module(sh, folder)?.len().to_string())?;
+    write_pages(sh, folder)?;
     list_pages(sh, folder)?;
     if sh.var("TRUNK_PROFILE")? == "release" {
         let offline = cmd!(sh, "node xtask/offline.mjs {folder}").quiet();
@@ -46,6 +47,17 @@ fn join_style_sheets(sh: &Shell, folder: &Path) -> Result<()> {
 /// Returns the file that a line links to, if it is a style sheet for all media as Trunk writes it.
 fn style_sheet(line: &str) -> Option<&str> {
     line.trim().strip_prefix(r#"<link rel="stylesheet" href="./"#)?.strip_suffix(r#""/>"#)
+}
+
+/// Writes the static pages and their pictures. If `SITE_URL` is set, it is the address at which the site
+/// will be published.
+fn write_pages(sh: &Shell, folder: &Path) -> Result<()> {
+    let is_release = sh.var("TRUNK_PROFILE")? == "release";
+    let site = build_binary(sh, "site", if is_release { "test" } else { "dev" })?;
+    let previews = is_release.then_some("--previews");
+    let url = sh.var("SITE_URL").ok().filter(|url| !url.is_empty());
+    let url = url.map(|url| format!("--url={url}"));
+    Ok(cmd!(sh, "{site} {folder} {previews...} {url...}").quiet().run()?)
 }
 
 /// Tells index.html which other pages there are. `src/boot.js` finds the one for an old address among them.

@@ -186,7 +186,7 @@ fn native(sh: &Shell) -> Result<()> {
     let optimised = || cargo(sh, "test").arg("--no-fail-fast");
     all([
         cmd!(sh, "cargo test --locked --profile dev --lib").run(),
-        optimised().args(["--test", "*", "--bin", "bridge", "--examples"]).run(),
+        optimised().args(["--test", "*", "--bin", "bridge", "--bin", "site", "--examples"]).run(),
         optimised().arg("--doc").run(),
     ])
 }

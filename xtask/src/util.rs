@@ -20,7 +20,7 @@ pub(crate) fn executable(folder: &Path, name: &str) -> PathBuf {
 /// Returns a cargo command for the engine and its programs, without the page. Tasks share these features so
 /// that they share one build of the library.
 pub(crate) fn cargo<'a>(sh: &'a Shell, subcommand: &str) -> Cmd<'a> {
-    cmd!(sh, "cargo {subcommand} --locked --no-default-features --features=cli")
+    cmd!(sh, "cargo {subcommand} --locked --no-default-features --features=cli,site")
 }
 
 /// Builds a program of `src/bin` and returns its path. With the profile `test` or `bench` it reuses the

@@ -12,4 +12,5 @@ pub(crate) mod files;
 pub(crate) mod form;
 pub(crate) mod link_sliders;
 pub(crate) mod present;
+pub(crate) mod save_svg;
 pub(crate) mod share;

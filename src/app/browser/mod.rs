@@ -3,6 +3,7 @@
 pub(crate) mod clipboard;
 pub(crate) mod dom;
 pub(crate) mod download;
+pub(crate) mod fetch;
 pub(crate) mod focus;
 pub(crate) mod screen;
 pub(crate) mod theme;

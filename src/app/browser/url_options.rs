@@ -2,8 +2,11 @@
 //! `?scene=NAME`, `?lesson=FILE`, `?embed=1`, `?theme=dark|light|auto`,
 //! `?motion=reduce`, `?present=1`, `?author`, `?resume`, and a shared session as `#s=…` (or `?s=…`, for hosts
 //! that drop fragments), or a third-party lesson as `#md=…`.
+//!
+//! The page of a lesson or a scene names it in `<html data-opens>`, which counts unless the address names
+//! something else.
 
-use leptos::prelude::window;
+use leptos::prelude::{document, window};
 use web_sys::PerformanceNavigation;
 
 use crate::lesson::third_party::link;
@@ -42,9 +45,15 @@ pub(crate) struct UrlOptions {
 impl UrlOptions {
     /// Returns whether the address leads to the start page.
     pub(crate) const fn is_start(&self) -> bool {
-        let names_something =
-            self.scene.is_some() || self.lesson.is_some() || self.state.is_some() || self.resume;
-        !self.embed && !self.present && self.markdown.is_none() && !names_something
+        !self.embed && !self.present && !self.names_something()
+    }
+
+    const fn names_something(&self) -> bool {
+        self.scene.is_some()
+            || self.lesson.is_some()
+            || self.state.is_some()
+            || self.markdown.is_some()
+            || self.resume
     }
 
     /// Reads them. Invalid options count as absent.
@@ -53,7 +62,7 @@ impl UrlOptions {
         let params = web_sys::UrlSearchParams::new_with_str(&query).ok();
         let get = |name: &str| params.as_ref().and_then(|params| params.get(name));
         let fragment = window().location().hash().unwrap_or_default();
-        Self {
+        let mut options = Self {
             embed: get("embed").is_some_and(|value| value != "0"),
             present: get("present").is_some_and(|value| value != "0"),
             author: get("author").is_some(),
@@ -66,8 +75,18 @@ impl UrlOptions {
             markdown: fragment.starts_with(link::PREFIX).then(|| fragment.clone()),
             resume: get("resume").is_some(),
             state: fragment.strip_prefix("#s=").map(str::to_owned).or_else(|| get("s")),
+        };
+        if !options.names_something() {
+            (options.scene, options.lesson) = (page_opens("scene"), page_opens("lesson"));
         }
+        options
     }
+}
+
+/// Returns the name of the scene or the lesson for which this page was written.
+fn page_opens(kind: &str) -> Option<String> {
+    let opens = document().document_element()?.get_attribute("data-opens")?;
+    Some(opens.strip_prefix(kind)?.strip_prefix('=')?.to_owned())
 }
 
 /// Returns whether the mode for talks was on before the page was reloaded; none if it was not changed.
@@ -86,6 +105,12 @@ pub(crate) fn site_url() -> String {
     let mut url = base_url();
     url.truncate(url.rfind('/').map_or(0, |slash| slash + 1));
     url
+}
+
+/// Returns the path and the query of this page, which tell what it stores from what other pages store.
+pub(crate) fn path_and_query() -> String {
+    let location = window().location();
+    [location.pathname(), location.search()].map(Result::unwrap_or_default).concat()
 }
 
 /// Returns whether this page was reloaded or returned to.

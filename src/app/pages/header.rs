@@ -1,6 +1,11 @@
 //! The header: where the user is, the menus that change the world, and the buttons for the whole page.
 
 use leptos::prelude::*;
+use leptos_use_media_query::use_media_query;
+
+use crate::lesson::page;
+use crate::view::shapes::LOGO;
+use crate::world::scenes;
 
 use super::about_scene::AboutScene;
 use super::lesson::Steps;
@@ -8,6 +13,7 @@ use super::scene_menu::SceneMenu;
 use crate::app::actions::add_menu::AddMenu;
 use crate::app::actions::faults::FaultsMenu;
 use crate::app::actions::present::PresentButton;
+use crate::app::actions::save_svg;
 use crate::app::actions::share;
 use crate::app::browser::theme::Theme;
 use crate::app::state::handle::PlayerHandle;
@@ -91,17 +97,26 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
         player.restart();
         done.notify();
     };
+    let prefers_dark = use_media_query("(prefers-color-scheme: dark)");
+    let save = move |_| {
+        save_svg::save(player, theme.get_untracked(), prefers_dark.get_untracked());
+        done.notify();
+    };
     view! {
         <Popover class="more" button=Icon::More.view().into_any() name=Some("More".to_owned()) done>
             {dialog_item("Lessons", panels.lessons)}
             {move || match in_lesson.get() {
                 // Another page, so the state of this one stays in the browser's history.
-                true => view! { <a class="btn ghost" href="?scene=one-order">"Sandbox"</a> }.into_any(),
+                true => view! {
+                    <a class="btn ghost" href=page::of_scene(scenes::ALL[0].name)>"Sandbox"</a>
+                }
+                .into_any(),
                 false => view! {
                     <button type="button" class="btn ghost" on:click=restart>"Restart this scene"</button>
                 }
                 .into_any(),
             }}
+            <button type="button" class="btn ghost" on:click=save>"Save the stage as SVG"</button>
             {dialog_item("Keys", panels.help)}
             <ThemeButton theme/>
             <label class="check">
@@ -147,13 +162,11 @@ fn sandbox_link(player: PlayerHandle) -> impl IntoView {
 
 /// The name, with a link to the start page.
 #[component]
-pub(crate) fn Brand() -> impl IntoView {
+fn Brand() -> impl IntoView {
     view! {
         <a class="brand" href="./" aria-label="Windtunnel" title="All lessons and scenes">
             <svg width="24" height="24" viewBox="0 0 24 24" aria-hidden="true" class="brand__mark">
-                <path class="brand__a" d="M2 7c5-3 9 3 20-1"></path>
-                <path class="brand__b" d="M2 12c6-3 10 3 20 0"></path>
-                <path class="brand__c" d="M2 17c5-2 9 3 20 1"></path>
+                {LOGO.map(|(class, d)| view! { <path class=class d=d></path> })}
             </svg>
             <span>"Windtunnel"</span>
         </a>
@@ -169,6 +182,7 @@ pub(crate) fn ThemeButton(
     view! {
         <button
             type="button"
+            id="theme"
             class="btn ghost theme"
             aria-label=move || format!("Theme: {}. Change it.", theme.get())
             on:click=move |_| theme.update(|theme| *theme = theme.next())

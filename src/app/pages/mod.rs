@@ -1,12 +1,12 @@
 //! The pages: the start page, the workspace of sandbox and lessons, and the shell that chooses between them.
 
 pub(crate) mod about_scene;
-pub(crate) mod demonstrations;
 pub(crate) mod drawer;
 pub(crate) mod header;
 pub(crate) mod help;
 pub(crate) mod lesson;
 pub(crate) mod lesson_cards;
+pub(crate) mod print;
 pub(crate) mod scene_menu;
 pub(crate) mod shell;
 pub(crate) mod start;

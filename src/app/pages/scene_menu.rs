@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 
+use crate::lesson::page;
 use crate::world::scenes;
 
 use crate::app::state::handle::PlayerHandle;
@@ -21,7 +22,7 @@ pub(crate) fn SceneMenu() -> impl IntoView {
             on:change=move |event| {
                 let name = event_target_value(&event);
                 if scenes::find(&name).is_some() {
-                    let _ = window().location().set_href(&format!("?scene={name}"));
+                    let _ = window().location().set_href(&page::of_scene(&name));
                 }
             }
         >

@@ -13,6 +13,7 @@ use super::header::Header;
 use super::help::HelpDialog;
 use super::lesson::go_to_next_lesson;
 use super::lesson_cards::LessonsDialog;
+use super::print;
 use super::start::Start;
 use super::workspace::Workspace;
 use super::write::WritePage;
@@ -62,9 +63,9 @@ pub(crate) fn Shell() -> impl IntoView {
             player.set_reduced_motion(true);
         }
     });
-    if options.is_start() && !is_framed() {
+    if let Some(page) = query(".start").filter(|_| options.is_start() && !is_framed()) {
         let can_resume = sessions.is_some_and(SessionStore::has_last);
-        return view! { <Start theme can_resume/> }.into_any();
+        return view! { <Start page theme can_resume/> }.into_any();
     }
     let open = saved.map_or_else(OpenPanels::default, |saved| saved.panels);
     let panels = Panels::new(open, player.drawer_tab, options.panels.as_deref());
@@ -87,6 +88,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
     provide_context(loader);
     let characters = RwSignal::new(true);
     focus::watch();
+    print::show_whole_lesson(loader);
 
     // A talk begins with the stage alone.
     Effect::new(move |before: Option<bool>| {

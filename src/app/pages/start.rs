@@ -1,101 +1,95 @@
-//! The start page, at an address without options: a live scene, the lessons, the scenes, and how to embed one
-//! in another page.
+//! The live parts of the start page. The page itself is static HTML, written by `bin/site/start.rs`: it stays
+//! as it is when the engine starts, so the reader keeps their place and their focus.
 
+use leptos::ev;
 use leptos::html::Div;
+use leptos::mount::mount_to;
 use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
+use web_sys::{Element, HtmlElement};
 
+use crate::lesson::index::LAST_LESSON;
 use crate::view::PlayerCommand;
-use crate::world::scenes::{self, Scene};
 
-use super::demonstrations::Demonstrations;
-use super::header::{Brand, ThemeButton};
+use super::header::ThemeButton;
 use super::help::HelpDialog;
-use super::lesson_cards::{ContinueButton, LessonCards};
+use super::lesson_cards::{ClearProgress, progress_text};
 use crate::app::actions::context_menu::ContextMenu;
+use crate::app::browser::dom::query;
 use crate::app::browser::theme::Theme;
+use crate::app::browser::url_options::site_url;
 use crate::app::playback::Caption;
 use crate::app::stage::Stage;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
-
-use crate::app::browser::url_options::base_url;
+use crate::app::state::progress::{LessonProgress, ProgressStore};
 use crate::app::widgets::icon::Icon;
 
-/// The start page.
+/// Brings the start page to life.
 #[component]
 pub(crate) fn Start(
+    /// The static page.
+    page: Element,
     /// True if there is a last session to continue.
     can_resume: bool,
     /// The current theme.
     theme: RwSignal<Theme>,
 ) -> impl IntoView {
+    // It is no still from now on, so `boot.js` leaves it in place.
+    let _ = page.remove_attribute("id");
     // The live scene can be broken here, by the menu of its parts.
     provide_context(Overlays::new());
-    // The browser looked for the part in the address before it was drawn.
-    request_animation_frame(|| {
-        let part = window().location().hash().ok().filter(|hash| !hash.is_empty());
-        let part = part.and_then(|part| document().query_selector(&part).ok().flatten());
-        if let Some(part) = part {
-            part.scroll_into_view();
-        }
-    });
+    fill("#hero-scene", Hero);
+    fill("#theme-place", move || view! { <ThemeButton theme/> });
+    fill("#clear-progress", ClearProgress);
+    fill("#site-url", site_url);
+    if let Some(link) = query::<HtmlElement>("#resume") {
+        link.set_hidden(!can_resume);
+    }
+    show_progress();
     let help = RwSignal::new(false);
-    view! {
-        <div class="start">
-            <a class="skip" href="#lessons">"Skip to the lessons"</a>
-            <header class="header">
-                <Brand/>
-                <span class="spacer"></span>
-                <nav class="start__nav" aria-label="On this page">
-                    <a class="btn ghost" href="#lessons">"Lessons"</a>
-                    <a class="btn ghost" href="#scenes">"Scenes"</a>
-                    <a class="btn ghost" href="#talks">"Demonstrations"</a>
-                    <a class="btn ghost" href="#embed">"Embed"</a>
-                </nav>
-                <button type="button" class="btn ghost" aria-haspopup="dialog" on:click=move |_| help.set(true)>
-                    "What is simplified"
-                </button>
-                <ThemeButton theme=theme/>
-            </header>
-            <main class="start__main">
-                <section class="hero" aria-labelledby="hero-title">
-                    <div>
-                        <h1 id="hero-title">"See JetStream flow."</h1>
-                        <p class="hero__what">
-                            "A whole NATS JetStream cluster runs in this page. Watch every message hop by hop, step back, \
-                             kill a leader, and see what is really lost."
-                        </p>
-                        <p class="hero__ways">
-                            <ContinueButton/>
-                            <a class="btn" href=scene_address(&scenes::ALL[0])>"Open the sandbox"</a>
-                            {can_resume.then(|| view! { <a class="btn ghost" href="?resume">"Continue your last session"</a> })}
-                        </p>
-                        <p class="hero__note">
-                            "Nothing to install. Nothing leaves your browser. Checked against nats-server 2.15.1."
-                        </p>
-                    </div>
-                    <Hero/>
-                </section>
-                <section id="lessons" aria-labelledby="lessons-title">
-                    <h2 id="lessons-title">"Lessons" <small>"a few minutes each, and something breaks in every one"</small></h2>
-                    <LessonCards/>
-                </section>
-                <section id="scenes" aria-labelledby="scenes-title">
-                    <h2 id="scenes-title">"Scenes" <small>"break things, step back, and try again"</small></h2>
-                    <ul class="cards">{scenes::ALL.iter().map(scene_card).collect_view()}</ul>
-                </section>
-                <section id="talks" aria-labelledby="talks-title">
-                    <h2 id="talks-title">"Demonstrations" <small>"for talks: press Page down, and watch"</small></h2>
-                    <Demonstrations/>
-                </section>
-                <section id="embed" aria-labelledby="embed-title">
-                    <h2 id="embed-title">"On your own page" <small>"one line, any static host, no cookies"</small></h2>
-                    <pre class="start__embed" tabindex="0">{embed_code()}</pre>
-                </section>
-            </main>
-            <HelpDialog open=help/>
-        </div>
-    }.into_any()
+    if let Some(button) = query::<Element>("#simplified-button") {
+        let _ = use_event_listener(button, ev::click, move |_| help.set(true));
+    }
+    view! { <HelpDialog open=help/> }
+}
+
+/// Replaces the content of a static element with a view. If the focus was in it, the element with the same id
+/// gets it.
+fn fill<V: IntoView + 'static>(selector: &str, view: impl FnOnce() -> V + 'static) {
+    let Some(place) = query::<HtmlElement>(selector) else { return };
+    let focused = query::<Element>(&format!("{selector} [id]:focus")).map(|part| part.id());
+    place.set_text_content(None);
+    mount_to(place, view).forget();
+    if let Some(twin) = focused.and_then(|id| query::<HtmlElement>(&format!("#{id}"))) {
+        let _ = twin.focus();
+    }
+}
+
+/// Shows the learner's progress on the cards, and lets the first button continue where they stopped.
+fn show_progress() {
+    let progress = expect_context::<ProgressStore>().progress;
+    let card = |order: u32| query::<Element>(&format!(".card[data-order='{order}']"));
+    let part = |card: &Element, selector: &str| card.query_selector(selector).ok().flatten();
+    let Some(button) = query::<Element>("#next-lesson") else { return };
+    let first = (button.text_content(), button.get_attribute("href"));
+    Effect::new(move || {
+        let progress = progress.read();
+        for (order, card) in (1..=LAST_LESSON).filter_map(|order| Some((order, card(order)?))) {
+            let is_done = progress.of(order) == Some(LessonProgress::Done);
+            card.set_class_name(if is_done { "card done" } else { "card" });
+            if let Some(so_far) = part(&card, ".card__progress") {
+                so_far.set_text_content(Some(&progress_text(progress.of(order))));
+            }
+        }
+        let next = progress.next().and_then(card).map(|card| {
+            let title = part(&card, "b").and_then(|title| title.text_content());
+            (title.map(|title| format!("Go on: {title}")), card.get_attribute("href"))
+        });
+        let (text, address) = next.unwrap_or_else(|| first.clone());
+        button.set_text_content(text.as_deref());
+        let _ = button.set_attribute("href", &address.unwrap_or_default());
+    });
 }
 
 /// The first scene, small, with one button.
@@ -133,58 +127,18 @@ fn Hero() -> impl IntoView {
         }
     };
     view! {
-        <div class="hero__scene" role="group" aria-label="A live scene">
-            <div class="stage" node_ref=stage>
-                <Stage files=false/>
-                <ContextMenu/>
-            </div>
-            <div class="hero__play">
-                <button type="button" class="round play" aria-label=word title=word on:click=press>
-                    {move || {
-                        if playback.get().0 { Icon::Pause.view() } else { Icon::Play.view() }
-                    }}
-                </button>
-                <Caption/>
-                <span class="hero__hops">{move || format!("hop {}", playback.get().2)}</span>
-            </div>
+        <div class="stage" node_ref=stage>
+            <Stage files=false/>
+            <ContextMenu/>
+        </div>
+        <div class="hero__play">
+            <button type="button" id="hero-play" class="round play" aria-label=word title=word on:click=press>
+                {move || {
+                    if playback.get().0 { Icon::Pause.view() } else { Icon::Play.view() }
+                }}
+            </button>
+            <Caption/>
+            <span class="hero__hops">{move || format!("hop {}", playback.get().2)}</span>
         </div>
     }
-}
-
-fn scene_address(scene: &Scene) -> String {
-    format!("?scene={}", scene.name)
-}
-
-/// Draws a scene as a card: a hexagon for each of its servers.
-fn scene_card(scene: &'static Scene) -> impl IntoView {
-    let servers =
-        (scene.topology)().clusters.iter().map(|cluster| cluster.servers.len()).sum::<usize>();
-    // Many servers are smaller.
-    let view = format!("0 0 {} 24", (26 * servers).max(132));
-    view! {
-        <li>
-            <a class="card scene" href=scene_address(scene)>
-                <svg class="card__art" viewBox=view preserveAspectRatio="xMinYMid" width="132" height="24" aria-hidden="true">
-                    {(0..servers)
-                        .map(|n| {
-                            let x = 12 + 26 * n;
-                            view! { <path d=format!("M{x} 2l9 5v10l-9 5-9-5V7z")></path> }
-                        })
-                        .collect_view()}
-                </svg>
-                <b>{scene.title}</b>
-                <span>{scene.about}</span>
-                <small>{if servers == 1 { "1 server".to_owned() } else { format!("{servers} servers") }}</small>
-            </a>
-        </li>
-    }
-}
-
-/// Returns the HTML with which another page shows the first scene.
-fn embed_code() -> String {
-    let base = base_url();
-    format!(
-        "<iframe src=\"{base}?embed=1\" title=\"NATS JetStream: one order\"\n        width=\"100%\" height=\"520\" loading=\"lazy\" \
-         allow=\"fullscreen; clipboard-write\"></iframe>"
-    )
 }

@@ -12,7 +12,7 @@ use crate::view::SavedLesson;
 use super::handle::PlayerHandle;
 use super::panels::Panels;
 use super::session::{SavedSession, SessionStore};
-use crate::app::browser::url_options::is_revisit;
+use crate::app::browser::url_options::{is_revisit, path_and_query};
 
 /// The beginning of the key of a lesson's state, in the storage of the browser's tab. The address follows.
 const LESSON_KEY: &str = "windtunnel.lesson";
@@ -34,10 +34,10 @@ pub(crate) fn session(player: PlayerHandle, panels: Panels, store: SessionStore)
 /// before.
 pub(crate) fn lesson(player: PlayerHandle) -> Option<SavedLesson> {
     let location = window().location();
-    let query = location.search().unwrap_or_default();
+    let address = path_and_query();
     let shared = location.hash().ok().filter(|hash| hash.starts_with("#s=")).unwrap_or_default();
     let (saved, save, _) =
-        use_session_storage::<_, JsonSerdeCodec>(format!("{LESSON_KEY}{query}{shared}"));
+        use_session_storage::<_, JsonSerdeCodec>(format!("{LESSON_KEY}{address}{shared}"));
     on_hidden(move || {
         if let Some(state) = player.save_lesson() {
             save.set(Some(state));
@@ -49,9 +49,8 @@ pub(crate) fn lesson(player: PlayerHandle) -> Option<SavedLesson> {
 /// Saves the two runs that are compared from now on. Returns the link to those to show: after a reload the
 /// saved one, else the one in the address.
 pub(crate) fn what_if(player: PlayerHandle, addressed: Option<&str>) -> Option<Link> {
-    let location = window().location();
-    let [query, fragment] = [location.search(), location.hash()].map(Result::unwrap_or_default);
-    let key = format!("{WHAT_IF_KEY}{query}{fragment}");
+    let (address, fragment) = (path_and_query(), window().location().hash().unwrap_or_default());
+    let key = format!("{WHAT_IF_KEY}{address}{fragment}");
     let (saved, save, _) = use_session_storage::<Option<String>, JsonSerdeCodec>(key);
     // An empty text says that the comparison in the address was ended.
     on_hidden(move || {

@@ -1,29 +1,15 @@
 //! The list of lessons and their texts: static files beside the page, fetched when they are needed.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::JsFuture;
 
-use crate::lesson::Lesson;
 use crate::lesson::index::{self, Entry};
+use crate::lesson::{Lesson, page};
 
-/// The folder of the lessons, beside the page.
-const FOLDER: &str = "lessons/";
+use crate::app::browser::fetch::fetch_text;
 
 /// Fetches a lesson, a demonstration or a list of them. Fails with a reason.
 async fn fetch(file: &str) -> Result<String, String> {
-    let folder = if file.starts_with(index::DEMOS) { "" } else { FOLDER };
-    let path = format!("{folder}{file}");
-    let missing = |why: &str| format!("The file {path} cannot be loaded: {why}.");
-    let answer = JsFuture::from(window().fetch_with_str(&path)).await;
-    let answer = answer.map_err(|_| missing("the connection failed"))?;
-    let answer: web_sys::Response = answer.dyn_into().map_err(|_| missing("no answer"))?;
-    if !answer.ok() {
-        return Err(missing(&format!("the host answers {}", answer.status())));
-    }
-    let text = answer.text().map_err(|_| missing("it has no text"))?;
-    let text = JsFuture::from(text).await.map_err(|_| missing("the connection failed"))?;
-    text.as_string().ok_or_else(|| missing("it is no text"))
+    fetch_text(&index::path(file)).await
 }
 
 /// Fetches a lesson or a demonstration.
@@ -57,12 +43,13 @@ pub(crate) async fn after(order: u32) -> Option<Entry> {
 /// look the same.
 pub(crate) fn address(file: &str) -> String {
     let search = window().location().search().unwrap_or_default();
-    let stem = file.trim_end_matches(".md");
-    let Ok(params) = web_sys::UrlSearchParams::new_with_str(&search) else {
-        return format!("?lesson={stem}");
-    };
-    params.delete("s");
-    params.delete("scene");
-    params.set("lesson", stem);
-    format!("?{}", String::from(params.to_string()))
+    let page = page::of_lesson(file);
+    let Ok(params) = web_sys::UrlSearchParams::new_with_str(&search) else { return page };
+    for name in ["s", "scene", "lesson"] {
+        params.delete(name);
+    }
+    match String::from(params.to_string()).as_str() {
+        "" => page,
+        options => format!("{page}?{options}"),
+    }
 }

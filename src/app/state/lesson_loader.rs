@@ -165,6 +165,11 @@ impl LessonLoader {
         });
     }
 
+    /// Returns whether the page shows the lesson with this file.
+    pub(crate) fn shows(self, file: &str) -> bool {
+        self.file.with_untracked(|own| own.as_deref() == Some(file))
+    }
+
     /// Goes on to another demonstration.
     pub(crate) fn go_on(self, file: String) {
         // A second press comes while it is being loaded.

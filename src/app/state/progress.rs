@@ -36,6 +36,14 @@ impl Progress {
         self.lessons.get(&order).copied()
     }
 
+    /// Returns the lesson that was left in the middle, or else the one after the last finished one; none if
+    /// no lesson was begun.
+    pub(crate) fn next(&self) -> Option<u32> {
+        let left = self.lessons.iter().rfind(|(_, progress)| **progress != LessonProgress::Done);
+        let after_last = || self.lessons.keys().next_back().map(|last| last.saturating_add(1));
+        left.map(|(order, _)| *order).or_else(after_last)
+    }
+
     /// Records the progress in a lesson, and returns whether it is new. It never goes back, and
     /// demonstrations have none: they always begin at their beginning.
     fn record(&mut self, order: u32, progress: LessonProgress) -> bool {

@@ -10,9 +10,9 @@ use crate::lesson::link::Link;
 use crate::view::Entity;
 
 use super::panels::OpenPanels;
-use crate::app::browser::url_options::UrlOptions;
+use crate::app::browser::url_options::{UrlOptions, path_and_query};
 
-/// The key of the last session. That of a tab is followed by the options in its address.
+/// The key of the last session. That of a tab is followed by its address.
 const KEY: &str = "windtunnel.session";
 
 /// A session as it is stored, in JSON.
@@ -62,10 +62,10 @@ pub(crate) struct SessionStore {
 impl SessionStore {
     /// Reads the session of this tab at this address, and the last one of any tab.
     pub(crate) fn new() -> Self {
-        let location = window().location();
-        let [query, fragment] = [location.search(), location.hash()].map(Result::unwrap_or_default);
+        let (address, fragment) =
+            (path_and_query(), window().location().hash().unwrap_or_default());
         let (of_tab, store_of_tab, _) =
-            use_session_storage::<_, JsonSerdeCodec>(format!("{KEY}{query}{fragment}"));
+            use_session_storage::<_, JsonSerdeCodec>(format!("{KEY}{address}{fragment}"));
         let (last, store_last, _) = use_local_storage::<_, JsonSerdeCodec>(KEY);
         Self { of_tab, store_of_tab, last, store_last }
     }

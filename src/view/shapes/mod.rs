@@ -14,6 +14,7 @@ mod servers;
 mod shape;
 mod stage;
 mod streams;
+pub mod svg;
 mod symbols;
 #[cfg(test)]
 mod tests;
@@ -21,6 +22,6 @@ mod tests;
 pub use diagram::diagram;
 pub use icon::Icon;
 pub use motion::motion;
-pub use shape::{Shape, view_box};
+pub use shape::{LOGO, Shape, view_box};
 pub use stage::{background, topology};
 pub use symbols::{sign_path, symbol_path};

@@ -6,6 +6,13 @@ use crate::view::Entity;
 use crate::view::base::format::{decimal, rounded};
 use crate::view::model::{Anchor, Label, Pill, Point, Rect};
 
+/// The lines of the logo, 24 by 24, each with its class.
+pub const LOGO: [(&str, &str); 3] = [
+    ("brand__a", "M2 7c5-3 9 3 20-1"),
+    ("brand__b", "M2 12c6-3 10 3 20 0"),
+    ("brand__c", "M2 17c5-2 9 3 20 1"),
+];
+
 /// An element of a drawing, with its children.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Shape {
@@ -87,6 +94,12 @@ impl Shape {
             .attr("font-weight", label.style.weight().to_string())
             .attr("fill", label.tone.var())
             .text(label.text.clone())
+    }
+
+    /// Creates Windtunnel's logo, as a whole drawing.
+    pub fn logo() -> Self {
+        let lines = LOGO.map(|(class, d)| Self::path(class, d));
+        Self::new("svg").attr("class", "brand__mark").attr("viewBox", "0 0 24 24").children(lines)
     }
 
     /// Sets the key: the element stays the same wherever it stands among its siblings.

@@ -1,0 +1,216 @@
+//! The pages of lessons, demonstrations and scenes: a title, a still picture, a start button and the text.
+
+use std::sync::Arc;
+
+use anyhow::Result;
+use maud::{Markup, PreEscaped, html};
+use windtunnel::console::{self, commands_in};
+use windtunnel::lesson::index::LAST_LESSON;
+use windtunnel::lesson::prose::{Block, StyledText, Target};
+use windtunnel::lesson::{Lesson, Part, page};
+use windtunnel::view::shapes::{Shape, background, svg};
+use windtunnel::view::{LayoutHints, LessonCommand, Player, PlayerCommand, ViewModel};
+use windtunnel::world::World;
+use windtunnel::world::scenes::Scene;
+
+use crate::document::Page;
+
+/// The width and height of the stage in a frame of 700 by 520. The picture in a file has this size, too.
+const MEDIUM: Size = (700.0, 404.0);
+/// The same in a frame of 358 by 640.
+const NARROW: Size = (358.0, 524.0);
+/// The same beside a lesson's text in a window of 1280 by 720.
+const WIDE_LESSON: Size = (845.0, 522.0);
+/// The same for a scene in that window.
+const WIDE_SCENE: Size = (1280.0, 522.0);
+/// The screen time of one tick, in milliseconds.
+const TICK_MS: f64 = 100.0;
+
+/// A width and a height in pixels.
+type Size = (f64, f64);
+
+/// Returns the page of a lesson or a demonstration.
+pub(crate) fn lesson(lesson: &Arc<Lesson>) -> Result<Page> {
+    let start =
+        if lesson.order > LAST_LESSON { "Start the demonstration" } else { "Start the lesson" };
+    let text = html! {
+        @for step in &lesson.steps {
+            h2 { (step.title) }
+            @for item in &step.items { (part(&item.part)) }
+        }
+        @if !lesson.takeaway.is_empty() {
+            h2 { "What you have learnt" }
+            p { (lesson.takeaway) }
+        }
+    };
+    let mut player = Player::for_lesson(Arc::clone(lesson))?;
+    let first = laid_out(&mut player, WIDE_LESSON);
+    go_to_fullest_step(&mut player, lesson);
+    let (pictures, model) = pictures(&mut player, first);
+    Ok(Page {
+        file: page::of_lesson(&lesson.file),
+        opens: Some(format!("lesson={}", lesson.file.trim_end_matches(".md"))),
+        title: title(&lesson.title),
+        description: lesson.summary.clone(),
+        body: body(&lesson.title, &pictures, start, &text),
+        picture: Some(model),
+    })
+}
+
+/// Returns the page of a scene.
+pub(crate) fn scene(scene: &Scene) -> Result<Page> {
+    let text = html! {
+        p { (scene.about) }
+        h2 { "Things to try" }
+        ol { @for text in scene.tries { li { (with_code(text)) } } }
+    };
+    let mut player = beginning(scene)?;
+    let first = laid_out(&mut player, WIDE_SCENE);
+    let (pictures, model) = pictures(&mut player, first);
+    Ok(Page {
+        file: page::of_scene(scene.name),
+        opens: Some(format!("scene={}", scene.name)),
+        title: title(scene.title),
+        description: scene.about.to_owned(),
+        body: body(scene.title, &pictures, "Start the scene", &text),
+        picture: Some(model),
+    })
+}
+
+/// Returns the page for embeds whose content is not known here.
+pub(crate) fn neutral() -> Page {
+    let about = "A NATS JetStream cluster, simulated in your browser, with every message visible.";
+    let logo = Shape::logo().attr("role", "img").attr("aria-label", "Windtunnel");
+    Page {
+        file: page::EMBED.to_owned(),
+        opens: None,
+        title: "Windtunnel".to_owned(),
+        description: about.to_owned(),
+        body: body(
+            "NATS JetStream made visible",
+            &drawing(&logo),
+            "Start",
+            &html! { p { (about) } },
+        ),
+        picture: None,
+    }
+}
+
+fn title(own: &str) -> String {
+    format!("{own} · NATS JetStream in Windtunnel")
+}
+
+fn body(title: &str, picture: &Markup, start: &str, text: &Markup) -> Markup {
+    html! {
+        main #still .still {
+            h1 .still__title { (title) }
+            div .still__picture { (picture) }
+            button type="button" #start .btn.pri.still__start { (start) }
+            div .still__text { (text) }
+        }
+    }
+}
+
+/// Returns a shape as a part of a page. It escapes its texts itself.
+pub(crate) fn drawing(shape: &Shape) -> Markup {
+    PreEscaped(shape.to_string())
+}
+
+/// Returns the pictures of which `style/still.css` shows one, and the model of the medium one. The player's
+/// moment comes in two sizes: scaled down, its labels could not be read. `first` is what the engine shows
+/// first in a wide window, where it takes over at once.
+fn pictures(player: &mut Player, first: ViewModel) -> (Markup, ViewModel) {
+    let [medium, narrow] = [MEDIUM, NARROW].map(|size| laid_out(player, size));
+    let models = [("medium", medium), ("narrow", narrow), ("first", first)];
+    // Patterns in a hidden picture would be missing in the others.
+    let is_patterns = |shape: &Shape| shape.tag == "defs";
+    let patterns = Shape::new("svg").children(background().into_iter().filter(is_patterns));
+    let mut all = drawing(&patterns.attr("class", "unseen").attr("aria-hidden", "true"));
+    for (name, model) in &models {
+        let mut picture = svg::still(model).attr("class", format!("still__{name}"));
+        picture.children.retain(|shape| !is_patterns(shape));
+        all.0 += &picture.to_string();
+    }
+    let [(_, medium), ..] = models;
+    (all, medium)
+}
+
+/// Returns a player at the beginning of a scene.
+pub(crate) fn beginning(scene: &Scene) -> Result<Player> {
+    Ok(Player::new(World::new((scene.topology)())?))
+}
+
+/// Goes to the step of a lesson in which the most is on the stage. Most lessons begin with empty streams.
+fn go_to_fullest_step(player: &mut Player, lesson: &Lesson) {
+    let fullest = (0..lesson.steps.len()).max_by_key(|step| {
+        go_to(player, *step);
+        count(&svg::still(&laid_out(player, MEDIUM)))
+    });
+    go_to(player, fullest.unwrap_or(0));
+}
+
+/// Goes to a step, and plays it until it waits for the learner.
+fn go_to(player: &mut Player, step: usize) {
+    player.dispatch(PlayerCommand::Lesson(LessonCommand::GoTo(step)));
+    while player.tick(TICK_MS) {
+        player.dispatch(PlayerCommand::Skip);
+    }
+}
+
+/// Returns the player's moment on a stage of this size.
+pub(crate) fn laid_out(player: &mut Player, (width, height): Size) -> ViewModel {
+    let hints = LayoutHints { width, height, ..LayoutHints::default() };
+    player.dispatch(PlayerCommand::SetHints(hints));
+    player.show_wire(false);
+    player.view_model()
+}
+
+/// Returns the number of elements in a drawing.
+fn count(shape: &Shape) -> usize {
+    1 + shape.children.iter().map(count).sum::<usize>()
+}
+
+/// Returns what there is to read in a part of a lesson.
+fn part(part: &Part) -> Markup {
+    html! {
+        @match part {
+            Part::Prose(Block::Paragraph(text)) => p { (words(text)) },
+            Part::Prose(Block::List(points)) => ul { @for text in points { li { (words(text)) } } },
+            Part::Ask(ask) => {
+                p { strong { "Question: " } (words(&ask.question)) }
+                ul { @for choice in &ask.choices { li { (words(&choice.label)) } } }
+            },
+            Part::Goal(goal) => p { strong { "Your turn: " } (words(&goal.task)) },
+            Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) => {},
+        }
+    }
+}
+
+fn words(text: &[StyledText]) -> Markup {
+    let styled = |words: &StyledText| {
+        html! {
+            @if words.strong { strong { (words.text) } }
+            @else if words.emphasis { em { (words.text) } }
+            @else if words.code { code { (words.text) } }
+            @else { (words.text) }
+        }
+    };
+    html! {
+        @for words in text {
+            @if let Some(Target::Page(url)) = &words.target { a href=(url) { (styled(words)) } }
+            @else { (styled(words)) }
+        }
+    }
+}
+
+/// Returns a text of a scene, in which commands are marked as code.
+fn with_code(text: &str) -> Markup {
+    html! {
+        @for part in commands_in(text) {
+            @match part {
+                console::Part::Text(text) => (text),
+                console::Part::Code(text) | console::Part::Command(text) => code { (text) },
+            }
+        }
+    }
+}
