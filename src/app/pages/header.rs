@@ -162,7 +162,7 @@ fn sandbox_link(player: PlayerHandle) -> impl IntoView {
 
 /// The name, with a link to the start page.
 #[component]
-fn Brand() -> impl IntoView {
+pub(crate) fn Brand() -> impl IntoView {
     view! {
         <a class="brand" href="./" aria-label="Windtunnel" title="All lessons and scenes">
             <svg width="24" height="24" viewBox="0 0 24 24" aria-hidden="true" class="brand__mark">
