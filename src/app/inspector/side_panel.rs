@@ -39,7 +39,10 @@ fn away_from(entity: &Entity, picture: &Stage) -> Option<Place> {
 
 /// The inspector while something is selected, and the form while one is open.
 #[component]
-pub(crate) fn SidePanel() -> impl IntoView {
+pub(crate) fn SidePanel(
+    /// What stands above them.
+    children: Children,
+) -> impl IntoView {
     let screen = expect_context::<Screen>();
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
@@ -136,6 +139,7 @@ pub(crate) fn SidePanel() -> impl IntoView {
             style=("--below", move || format!("{}px", place.get().below))
             style=("--free", free)
         >
+            {children()}
             {move || is_shown.get().then(inspector)}
             <ActionForm/>
         </div>

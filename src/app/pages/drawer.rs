@@ -42,10 +42,13 @@ pub(super) fn Drawer(
         }
     });
     let in_lesson = Memo::new(move |_| player.model.read().lesson.is_some());
+    let is_about_output =
+        Memo::new(move |_| player.model.read().lesson.as_ref().is_some_and(|it| it.panels.output));
     let has_answer = Memo::new(move |_| player.what_if.read().has_answer());
     let height = Memo::new(move |_| {
         let beside_task = in_lesson.get() && open.get() == Some(DrawerTab::Console);
         let usual = match open.get() {
+            Some(DrawerTab::Console) if is_about_output.get() && screen.is_small() => USUAL_HEIGHT,
             _ if screen.is_small() || beside_task => LOW_HEIGHT,
             Some(DrawerTab::Results) if has_answer.get() => TALL_HEIGHT,
             _ => USUAL_HEIGHT,

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use super::about_scene::FirstStepHint;
 use super::drawer::Drawer;
-use super::lesson::LessonColumn;
+use super::lesson::{LessonColumn, TaskReminder};
 use crate::app::inspector::side_panel::SidePanel;
 use crate::app::playback::{Caption, PlaybackBar};
 use crate::app::stage::live_region::LiveRegion;
@@ -42,7 +42,7 @@ pub(super) fn Workspace(
             {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
             <PlayArea stage error=loader.error/>
             <FirstStepHint/>
-            <SidePanel/>
+            <SidePanel><TaskReminder lesson/></SidePanel>
             <div class="work__caption"><Caption/></div>
             <div class="work__bar"><PlaybackBar/></div>
             <Drawer diagram/>

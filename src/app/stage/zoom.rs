@@ -28,7 +28,7 @@ pub(super) struct Zoom {
 }
 
 impl Zoom {
-    /// Creates the zoom of a picture. It follows the caption and the selection.
+    /// Creates the zoom of a picture. It follows the caption, a lesson's task and the selection.
     pub(super) fn new(player: PlayerHandle, picture: Memo<Arc<Picture>>) -> Self {
         let camera = RwSignal::new(Camera::default());
         let viewport = Memo::new(move |_| camera.get().on(&picture.read()));
@@ -40,10 +40,20 @@ impl Zoom {
             held.set_value(false);
         });
         let caption = Memo::new(move |_| player.model.read().caption.clone());
+        let wanted = Memo::new(move |_| player.model.read().entities_to_show());
         Effect::new(move |_| {
-            let caption = caption.get();
+            caption.track();
+            let wanted = wanted.get();
             if !(held.get_value() && playing.get_untracked()) {
-                zoom.show(&zoom.places(caption.entities()));
+                zoom.show(&zoom.places(wanted.iter()));
+            }
+        });
+        // They stay in view when the drawer takes room from the stage.
+        let window = Memo::new(move |_| picture.read().window);
+        Effect::new(move |_| {
+            window.track();
+            if !held.get_value() && untrack(|| player.selection()).is_none() {
+                zoom.show(&zoom.places(wanted.get_untracked().iter()));
             }
         });
         // A thing that is selected in a text comes into view. One that can be clicked stays where it is.

@@ -1,15 +1,10 @@
 //! Clusters drawn in full: servers in a ring or a row, tapes below them, apps above the panel. A panel fills
 //! the room there is, and grows beyond it if its streams need more.
 
-use super::slots::{ClusterSlots, Side};
-use super::{ClusterLayout, EDGE, Point, Rect, SMALL, in_order, order, pad};
-use crate::view::model::TextStyle;
+use super::slots::ClusterSlots;
+use super::{ClusterLayout, EDGE, Point, Rect, SMALL, apps, in_order, order, pad};
 
-/// The height of an app's pill, and of one that shows only its name.
-const PILL: f64 = 44.0;
-const LOW_PILL: f64 = 30.0;
-/// The distance between two pills, and from the lowest ones to their panel.
-const PILLS_APART: f64 = 8.0;
+/// The distance from the lowest apps to their panel.
 const STRIP: f64 = 14.0;
 /// The height of a tape.
 pub(crate) const TAPE: f64 = 26.0;
@@ -33,12 +28,16 @@ const INNER: f64 = 18.0;
 /// The height that servers need with crown and bars: in a row, and in a ring.
 const SERVERS: f64 = 80.0;
 const RING: f64 = 130.0;
+/// The height that servers give up on a small stage: they are smaller, their crowns reach into the panel's
+/// first line, and they have room for only a few bars.
+const SQUEEZE: f64 = 24.0;
+const FEW_BARS: usize = 2;
 /// The height of a panel's first line.
 const HEAD: f64 = 30.0;
 /// The least height of a stage that has room for more apps.
 const ROOMY: f64 = 430.0;
 /// A stage is flat if it is at least this wide, and too low for apps, servers and a tape below each other.
-const FLAT: (f64, f64) = (800.0, 2.0 * EDGE + PILL + STRIP + HEAD + SERVERS + PITCH);
+const FLAT: (f64, f64) = (800.0, 2.0 * EDGE + apps::height(false) + STRIP + HEAD + SERVERS + PITCH);
 /// The part of a panel's width that its servers take on a flat stage.
 const SERVERS_SHARE: f64 = 0.33;
 /// The least width of a panel.
@@ -57,12 +56,17 @@ pub(super) fn grid(
     let columns = columns(count, w);
     let rows = count.div_ceil(columns);
     let (pad, gap) = (pad(w), gap(w, columns));
-    let pill = if w < SMALL.0 && h < SMALL.1 { LOW_PILL } else { PILL };
+    let is_small = w < SMALL.0 && h < SMALL.1;
+    let pill = apps::height(is_small);
     let cell_w = ((w - 2.0 * pad - gap * (columns - 1) as f64) / columns as f64).max(NARROWEST);
     let row_h = (h - 2.0 * EDGE - ROWS_APART * (rows - 1) as f64) / rows as f64;
     // On a flat stage, the streams stand beside the servers, so that they stay in view.
     let is_flat = count == 1 && w >= FLAT.0 && h < FLAT.1;
-    let (aside, above) = if is_flat { (cell_w * SERVERS_SHARE, 0.0) } else { (0.0, SERVERS) };
+    let is_tight = is_small && clusters.iter().all(|cluster| cluster.streams.len() <= FEW_BARS);
+    let (aside, above) = match is_flat {
+        true => (cell_w * SERVERS_SHARE, 0.0),
+        false => (0.0, if is_tight { SERVERS - SQUEEZE } else { SERVERS }),
+    };
     let mut y = area.y + EDGE;
     let mut placed = Vec::new();
     for members in order(clusters, columns).chunks(columns) {
@@ -73,14 +77,16 @@ pub(super) fn grid(
                 (*cluster, Streams::new(cluster, cell_w - aside - 2.0 * INNER, stream_columns))
             })
             .collect();
-        let pill_rows = places.iter().map(|(c, _)| pill_rows(c, cell_w)).max().unwrap_or(1);
-        let strip = pill_rows as f64 * (pill + PILLS_APART) - PILLS_APART + STRIP;
+        let pills = |cluster: &ClusterSlots| apps::place(cluster, cell_w, is_small);
+        let all_pills = places.iter().flat_map(|(cluster, _)| pills(cluster));
+        let lowest = all_pills.map(|pill| pill.bottom()).fold(pill, f64::max);
+        let strip = lowest + STRIP;
         let streams = places.iter().map(|(_, streams)| streams.height).fold(PITCH, f64::max);
         let panel_h = (row_h - strip).max(HEAD + SERVERS.max(above + streams));
         // If there is room, a second row of apps takes only the uppermost part of the panel, which is empty,
         // so no server and no tape moves.
-        let kept = match count == 1 && h >= ROOMY && pill_rows < 2 {
-            true => (pill + PILLS_APART).min(panel_h - HEAD - SERVERS - streams),
+        let kept = match count == 1 && h >= ROOMY && lowest <= pill {
+            true => (pill + apps::APART).min(panel_h - HEAD - SERVERS - streams),
             false => 0.0,
         };
         // There is room for a few streams whether they exist or not, so that a new one moves nothing.
@@ -102,12 +108,14 @@ pub(super) fn grid(
                 Rect::new(indent + column as f64 * (cell_w + gap), y + strip, cell_w, panel_h);
             let (zone_w, zone_h) =
                 if is_flat { (aside, SERVERS) } else { (cell_w, inner - streams) };
-            let zone = Rect::new(panel.x + 16.0, panel.y + kept + HEAD, zone_w - 32.0, zone_h);
+            let top = panel.y + kept + HEAD;
+            let lent = (SERVERS - zone_h).clamp(0.0, SQUEEZE) / 3.0;
+            let zone = Rect::new(panel.x + 16.0, top - lent, zone_w - 32.0, zone_h + 2.0 * lent);
             let radius = radius(cluster.servers, zone);
             let (servers, row) = place_servers(cluster.servers, zone, radius);
             let moved = |tape: Rect| Rect {
                 x: panel.x + aside + INNER + tape.x,
-                y: zone.y + (inner - streams) + tape.y,
+                y: top + (inner - streams) + tape.y,
                 ..tape
             };
             let layout = ClusterLayout {
@@ -117,7 +125,10 @@ pub(super) fn grid(
                 row,
                 vacant: (own.next.bottom() + TAPE_FOOT <= streams + 0.5).then(|| moved(own.next)),
                 tapes: own.tapes.into_iter().map(moved).collect(),
-                apps: place_apps(cluster, panel, (y, pill)),
+                apps: pills(cluster)
+                    .into_iter()
+                    .map(|at| Rect { x: panel.x + at.x, y: y + at.y, ..at })
+                    .collect(),
                 ..ClusterLayout::default()
             };
             placed.push((*n, layout));
@@ -203,19 +214,6 @@ fn columns(count: usize, w: f64) -> usize {
     (1..=wanted).rfind(|columns| fit_in_a_row(*columns, w)).unwrap_or(1)
 }
 
-/// Returns the width of an app's pill, which has room for the longest name and a button, and the number
-/// beside each other.
-fn pills(cluster: &ClusterSlots, w: f64) -> (f64, usize) {
-    let names = cluster.apps.iter().map(|(name, _)| TextStyle::Name.width(name) + 52.0);
-    let least = names.fold(if w < 450.0 { 108.0 } else { 150.0 }, f64::max).min(w);
-    let slots = (((w + PILLS_APART) / (least + PILLS_APART)) as usize).max(1);
-    (((w + PILLS_APART) / slots as f64 - PILLS_APART).min(least.max(190.0)), slots)
-}
-
-fn pill_rows(cluster: &ClusterSlots, w: f64) -> usize {
-    cluster.apps.len().div_ceil(pills(cluster, w).1).max(1)
-}
-
 /// Returns the distance from a server's centre to its corners.
 fn radius(servers: usize, zone: Rect) -> f64 {
     let largest = if zone.h > 170.0 && zone.w > 420.0 { 28.0 } else { 23.0 };
@@ -246,39 +244,4 @@ fn place_servers(count: usize, zone: Rect, radius: f64) -> (Vec<Point>, bool) {
         _ => vec![at(-1.0, 0.65), at(-0.52, 0.0), at(0.0, 1.0), at(0.52, 0.0), at(1.0, 0.65)],
     };
     (ring, false)
-}
-
-/// Returns the places of apps, above the panel: publishers from the left, receivers from the right.
-fn place_apps(cluster: &ClusterSlots, panel: Rect, (top, pill): (f64, f64)) -> Vec<Rect> {
-    let (width, slots) = pills(cluster, panel.w);
-    let step = if slots > 1 { (panel.w - width) / (slots - 1) as f64 } else { 0.0 };
-    let mut rows: Vec<Vec<bool>> = Vec::new();
-    let mut place = |side| {
-        for row in 0.. {
-            if rows.len() == row {
-                rows.push(vec![false; slots]);
-            }
-            let Some(taken) = rows.get_mut(row) else { continue };
-            let mut free = (0..slots).filter(|&slot| taken.get(slot) == Some(&false));
-            let slot = match side {
-                Side::Left => free.next(),
-                Side::Right => free.next_back(),
-                Side::Middle => free.min_by_key(|slot| (2 * slot + 1).abs_diff(slots)),
-            };
-            if let Some(slot) = slot {
-                taken[slot] = true;
-                return (row, slot);
-            }
-        }
-        (0, 0)
-    };
-    cluster
-        .apps
-        .iter()
-        .map(|(_, side)| {
-            let (row, slot) = place(*side);
-            let y = top + row as f64 * (pill + PILLS_APART);
-            Rect::new(panel.x + slot as f64 * step, y, width, pill)
-        })
-        .collect()
 }

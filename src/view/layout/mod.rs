@@ -9,6 +9,7 @@
 //! summaries if they cannot stand beside each other, or if there are many with many streams; the user can
 //! fold and unfold each.
 
+mod apps;
 pub(crate) mod edges;
 mod full;
 pub(crate) mod labels;
@@ -23,7 +24,7 @@ use slots::ClusterSlots;
 pub(crate) use slots::{Row, Side, Slots};
 
 /// A stage is small if it is narrower and lower than this.
-const SMALL: (f64, f64) = (520.0, 380.0);
+const SMALL: (f64, f64) = (520.0, 400.0);
 /// The margin at the upper and lower edge of the stage.
 const EDGE: f64 = 10.0;
 /// The margin at the left and right edge of a small stage.

@@ -20,7 +20,7 @@ const NAME: f64 = 16.0;
 /// The room above the first row for the lines that go around the cluster in the middle.
 const AROUND: f64 = 16.0;
 /// The least and the largest width of a summary.
-const WIDTH: (f64, f64) = (164.0, 400.0);
+const WIDTH: (f64, f64) = (160.0, 400.0);
 /// The least and the largest distance between two rows of summaries.
 const BETWEEN: (f64, f64) = (30.0, 84.0);
 /// The space at the left and right of its lines.

@@ -181,6 +181,26 @@ fn a_flat_stage_has_its_streams_in_view_beside_the_servers() {
     }
 }
 
+/// The stages beside a lesson in frames of 358 by 640 and, with the console open, of 700 by 520.
+#[test]
+fn the_stage_of_a_small_frame_shows_a_cluster_whole_and_two_beside_each_other() {
+    for size in [(358.0, 236.0), (428.0, 249.0)] {
+        for servers in 1..=5 {
+            let layout = Layout::new(&places(&[servers], 1, 4), hints(size));
+            assert!(layout.fits(), "{size:?}: {:?}", layout.view);
+            let solids = solids(&layout);
+            for (n, a) in solids.iter().enumerate() {
+                assert!(solids[n + 1..].iter().all(|b| !a.overlaps(b)), "{size:?}: {a:?}");
+            }
+        }
+        let two = Layout::new(&places(&[3, 3], 2, 2), hints(size));
+        assert!(two.fits(), "{size:?}: {:?}", two.view);
+        let [few, many] = [3, 9].map(|apps| Layout::new(&places(&[3], 1, apps), hints(size)));
+        assert_eq!(few.clusters[0].apps[..], many.clusters[0].apps[..3]);
+        assert_eq!(many.clusters[0].apps.len(), 9);
+    }
+}
+
 #[test]
 fn a_place_is_kept() {
     let mut places = Slots::new([3]);

@@ -51,6 +51,28 @@ pub struct LessonView {
     pub trouble: Vec<String>,
 }
 
+impl LessonView {
+    /// Returns the words of the question or task that waits for the reader.
+    pub fn open_task(&self) -> Option<&[WordsView]> {
+        match (self.next, self.items.last()?) {
+            (NextStep::Choose, LessonItem::Ask(ask)) => Some(&ask.question),
+            (NextStep::Do, LessonItem::Goal(goal)) => Some(&goal.task),
+            _ => None,
+        }
+    }
+
+    /// Returns the things that the open question or task names. Those of a hint are first, because it names
+    /// what to press.
+    pub fn open_task_entities(&self) -> Vec<Entity> {
+        let hint = match (self.next, self.items.last()) {
+            (NextStep::Do, Some(LessonItem::Goal(goal))) => goal.hint.as_deref(),
+            _ => None,
+        };
+        let words = hint.into_iter().chain(self.open_task()).flatten();
+        words.filter_map(|words| words.entity.clone()).collect()
+    }
+}
+
 /// The panels a step needs beside text and stage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Panels {

@@ -29,7 +29,7 @@ use crate::kernel::{EventId, Time};
 
 use super::base::entity::Entity;
 use super::base::traffic_class::Class;
-use lesson::LessonView;
+use lesson::{LessonView, NextStep};
 
 pub use app::{AppButton, AppIcon, AppPill, WorkRing};
 pub use card::{Card, CardRow, Countdown, Expiry, ViewSwitch};
@@ -94,6 +94,22 @@ pub struct ViewModel {
     pub announcement: Announcement,
     /// A notice for the user: an input could not be carried out.
     pub notice: Option<String>,
+}
+
+impl ViewModel {
+    /// Returns the things to bring into view on a stage that is too small for all, the most important first:
+    /// those of the caption, and those of a question or task that waits.
+    pub fn entities_to_show(&self) -> Vec<Entity> {
+        let told: Vec<Entity> = self.caption.entities().cloned().collect();
+        let waits = self.playback.ends_part && !self.playback.playing;
+        match self.lesson.as_deref().filter(|lesson| waits && !lesson.is_free) {
+            Some(lesson) if lesson.next == NextStep::Do => {
+                [lesson.open_task_entities(), told].concat()
+            }
+            Some(lesson) => [told, lesson.open_task_entities()].concat(),
+            None => told,
+        }
+    }
 }
 
 /// The numbers by which two runs can be compared.

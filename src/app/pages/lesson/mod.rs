@@ -1,12 +1,14 @@
 //! A lesson's parts of the page: a column of text with the buttons that lead through it, and its steps in
 //! the header.
 //!
-//! Reading order: `text` (with `parts`, `inline` and `code`), `navigation`, `steps`, `third_party`.
+//! Reading order: `text` (with `parts`, `inline`, `code` and `reminder`), `navigation`, `steps`,
+//! `third_party`.
 
 mod code;
 mod inline;
 mod navigation;
 mod parts;
+mod reminder;
 mod steps;
 mod text;
 mod third_party;
@@ -24,6 +26,7 @@ use navigation::Navigation;
 use text::Text;
 
 pub(super) use navigation::go_to_next_lesson;
+pub(super) use reminder::TaskReminder;
 pub(super) use steps::Steps;
 
 /// The column of text.

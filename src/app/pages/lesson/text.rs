@@ -3,6 +3,7 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use leptos_use_resize_observer::use_resize_observer;
 use wasm_bindgen::JsCast;
 
 use crate::view::PlayerCommand;
@@ -10,6 +11,7 @@ use crate::view::model::lesson::{LessonItem, LessonView, NextStep};
 
 use super::code::CodePanel;
 use super::navigation::Ending;
+use super::reminder::task_words;
 use super::third_party::ThirdPartyNotes;
 use super::{CurrentLesson, parts};
 use crate::app::browser::dom::{closest, query};
@@ -28,12 +30,17 @@ pub(super) fn Text(
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let column = NodeRef::<Div>::new();
-    let below = RwSignal::new(None::<&'static str>);
+    let below = RwSignal::new(None::<Below>);
     let look = move || {
-        if let Some(column) = column.get_untracked() {
-            below.set(what_is_below(&column));
+        if let Some(column) = column.try_get_untracked().flatten() {
+            below.set(Below::of(&column));
         }
     };
+    use_resize_observer(column, move |_, _| request_animation_frame(look));
+    let has_more = Memo::new(move |_| below.get().is_some());
+    let hides_task = Memo::new(move |_| below.get() == Some(Below::Task));
+    let page_down =
+        move |_| column.get_untracked().iter().for_each(|column| scroll_page_down(column));
     let heading = Memo::new(move |_| {
         let view = lesson.get()?;
         let title = view.steps.get(view.step)?.title.clone();
@@ -89,14 +96,12 @@ pub(super) fn Text(
                 <Ending lesson=lesson/>
                 <CodePanel lesson=lesson/>
             </div>
-            {move || {
-                let go = move |_| {
-                    if let Some(column) = column.get_untracked() {
-                        scroll_page_down(&column);
-                    }
-                };
-                below.get().map(|what| view! { <button type="button" class="below" data-testid="below" on:click=go>{what}" ↓"</button> })
-            }}
+            <Show when=move || has_more.get()>
+                <button type="button" class="below" class:task=hides_task data-testid="below" on:click=page_down>
+                    {move || if below.get() == Some(Below::Text) { "More ↓" } else { "Your turn ↓ " }}
+                    {move || hides_task.get().then(|| task_words(lesson))}
+                </button>
+            </Show>
         </section>
     }.into_any()
 }
@@ -234,18 +239,32 @@ fn scroll_to(column: &web_sys::HtmlElement, first: &web_sys::Element, last: &web
     }
 }
 
-/// Returns a word for the parts below the edge of the column, if there are any.
-fn what_is_below(column: &web_sys::HtmlElement) -> Option<&'static str> {
-    let edge = column.get_bounding_client_rect().bottom();
-    // The frame around a question may be cut off.
-    let is_below =
-        |element: &web_sys::Element| element.get_bounding_client_rect().bottom() > edge + MARGIN;
-    if open_part(column).is_some_and(|open| is_below(&open)) {
-        return Some("Your turn");
+/// What lies below the edge of the column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Below {
+    /// Words of the open question or task. The button that leads there repeats them.
+    Task,
+    /// Only its buttons.
+    Buttons,
+    /// Something to read.
+    Text,
+}
+
+impl Below {
+    fn of(column: &web_sys::HtmlElement) -> Option<Self> {
+        let edge = column.get_bounding_client_rect().bottom();
+        let beyond = |part: &web_sys::Element| part.get_bounding_client_rect().bottom() - edge;
+        if let Some(open) = open_part(column) {
+            if open.query_selector("h3").ok().flatten().is_some_and(|words| beyond(&words) > 0.0) {
+                return Some(Self::Task);
+            }
+            // The frame around a question may be cut off.
+            return (beyond(&open) > MARGIN).then_some(Self::Buttons);
+        }
+        let parts = column.query_selector_all(".part, .ending, .code-card:not([hidden])").ok()?;
+        let last = parts.get(parts.length().checked_sub(1)?)?.dyn_into().ok()?;
+        (beyond(&last) > MARGIN).then_some(Self::Text)
     }
-    let parts = column.query_selector_all(".part, .ending, .code-card:not([hidden])").ok()?;
-    let last = parts.get(parts.length().checked_sub(1)?)?.dyn_into().ok()?;
-    is_below(&last).then_some("More")
 }
 
 /// Returns the open question or task.
@@ -253,10 +272,13 @@ fn open_part(column: &web_sys::HtmlElement) -> Option<web_sys::Element> {
     column.query_selector(".sheet.open").ok().flatten()
 }
 
-/// Scrolls down by one page.
+/// Scrolls down by one page, but not past the beginning of the open question or task.
 fn scroll_page_down(column: &web_sys::HtmlElement) {
-    let page = f64::from(column.client_height()) - 3.0 * MARGIN;
-    column.set_scroll_top(column.scroll_top() + page as i32);
+    let edge = column.get_bounding_client_rect();
+    let page = edge.height() - 2.0 * MARGIN;
+    let to_task = open_part(column).map(|open| open.get_bounding_client_rect().top() - edge.top());
+    let by = to_task.filter(|by| *by > MARGIN).map_or(page, |by| by.min(page));
+    column.set_scroll_top(column.scroll_top() + by as i32);
 }
 
 /// Scrolls to the open question or task, and returns it.

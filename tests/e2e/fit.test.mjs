@@ -1,0 +1,158 @@
+// Small frames: every step of every lesson can be read and completed at 700x520 and at 358x640.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { after, before } from "node:test";
+import { accessibilityFindings } from "./support/browser.mjs";
+import { button, inspector, openMenu, openTab, rest, select, stageFor } from "./support/page.mjs";
+
+const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
+const SIZES = [{ width: 700, height: 520 }, { width: 358, height: 640 }];
+const journey = stageFor({ before, after });
+const frame = { viewport: SIZES[0], reducedMotion: "reduce" };
+const embed = (what) => ({ query: `?embed=1&start=auto&${what}`, ...frame });
+
+/** Runs in the page. Returns what does not fit, once the page has had some frames to follow its window. */
+async function misfits(selectors) {
+  const one = (selector) => document.querySelector(selector);
+  /** Whether nothing covers or cuts off the top, the middle and the bottom of an element. */
+  function isInView(element) {
+    if (!element?.checkVisibility()) return false;
+    const { left, right, top, bottom } = element.getBoundingClientRect();
+    const shows = (y) => element.contains(document.elementFromPoint((left + right) / 2, y));
+    return left >= 0 && right <= innerWidth + 0.5 && [top + 3, (top + bottom) / 2, bottom - 3].every(shows);
+  }
+  function* smallText() {
+    const walker = document.createTreeWalker(one(".page"), NodeFilter.SHOW_TEXT);
+    while (walker.nextNode()) {
+      const { data, parentElement: element } = walker.currentNode;
+      if (!data.trim() || !element.checkVisibility()) continue;
+      const { a, b } = element.getScreenCTM?.() ?? { a: 1, b: 0 };
+      const size = parseFloat(getComputedStyle(element).fontSize) * Math.hypot(a, b);
+      if (size < 10.95) yield `"${data}" has ${size.toFixed(1)} px`;
+    }
+  }
+  function* lesson() {
+    const task = one(".sheet.open h3");
+    const copies = [task, ...document.querySelectorAll(":is(.below, .side__task):has(.reminder)")];
+    const tells = (copy) => isInView(copy) && copy.textContent.includes(task.textContent);
+    if (task && !copies.some(tells)) yield "the task is out of view";
+    const text = one(".read");
+    const lines = text.clientHeight / parseFloat(getComputedStyle(text).lineHeight);
+    if (lines < 5) yield `the text has ${lines.toFixed(1)} lines`;
+    if (text.scrollWidth > text.clientWidth) yield "the text is too wide";
+    const publishers = [...document.querySelectorAll(".stage__svg .press")];
+    const wantsPress = task?.closest(".goal") && task.textContent.startsWith("Publish");
+    if (wantsPress && !publishers.some(isInView)) yield "no button to publish is in view";
+  }
+  function* all() {
+    yield* smallText();
+    if (one(".in-lesson:not(.present)")) yield* lesson();
+    if (one("#stage").clientHeight < 100) yield `the stage has ${one("#stage").clientHeight} px`;
+    if (one(".console__out")?.clientHeight < 80) yield "the console shows less than five lines";
+    for (const selector of selectors) {
+      const found = [...document.querySelectorAll(selector)];
+      if (found.length === 0 || !found.every(isInView)) yield `${selector} is out of view`;
+    }
+  }
+  for (let frames = 1; ; frames += 1) {
+    await new Promise(requestAnimationFrame);
+    const found = frames < 3 ? null : [...all()];
+    if (found?.length === 0 || frames === 12) return found;
+  }
+}
+
+/** Checks the page at both sizes, with these things in view. It is left at the other size than before. */
+async function assertFits(page, where, ...selectors) {
+  const now = page.viewportSize();
+  for (const size of [now, SIZES.find((size) => size.width !== now.width)]) {
+    if (size !== now) await page.setViewportSize(size);
+    const found = await page.evaluate(misfits, selectors);
+    assert.deepEqual(found, [], `${where}, at ${size.width}x${size.height}: ${found.join("; ")}`);
+  }
+}
+
+/** Waits until the lesson waits for the reader. Returns the selector of what to press; none at its end. */
+async function toPress(page) {
+  const found = await page.waitForFunction(() => {
+    if (document.querySelector('[data-testid="playback"][data-busy]')) {
+      return document.querySelector(".caption__skip:not(.absent)")?.click();
+    }
+    if (document.querySelector(".ending")) return { selector: null };
+    const ways = [".ask.open .choice", ".goal.open .btn.ghost", '.way__next[aria-disabled="false"]'];
+    const selector = ways.find((way) => document.querySelector(way));
+    return selector && { selector };
+  });
+  return (await found.jsonValue()).selector;
+}
+
+/** Presses it, and waits for the text that follows. */
+async function press(page, selector) {
+  const before = await page.getByTestId("beat").innerHTML();
+  await page.locator(selector).first().click();
+  await page.waitForFunction((before) => document.querySelector(".read").innerHTML !== before, before);
+}
+
+for (const { file } of LESSONS) {
+  const name = file.replace(/\.md$/, "");
+  journey(`every step of lesson ${name} fits both frames`, async (page) => {
+    const steps = new Set();
+    for (;;) {
+      const selector = await toPress(page);
+      const step = await page.locator(".read h2").textContent();
+      steps.add(step);
+      await assertFits(page, step, ".way .btn", ...(selector ? [".way__next"] : []));
+      if (!selector) break;
+      await press(page, selector);
+    }
+    assert.equal(steps.size, await page.locator(".step").count(), "every step was seen");
+  }, embed(`lesson=${name}`));
+}
+
+journey("the task and Next stay in view with the console, the inspector and a form", async (page) => {
+  await page.getByRole("button", { name: /^Step 4:/ }).click();
+  await press(page, await toPress(page));
+  assert.match(await toPress(page), /goal/);
+  await openTab(page, "Console");
+  await assertFits(page, "the console", ".way .btn", "#console-input");
+  assert.deepEqual(await accessibilityFindings(page), []);
+  await select(page, '.stage__svg [aria-label^="stream KV_config,"]', "config");
+  await assertFits(page, "the inspector", ".way .btn", ".inspector__close", ".side__task");
+  await button(inspector(page), "Put").click();
+  await assertFits(page, "a form", ".way .btn", ".form[open] .btn.pri", ".side__task");
+}, embed("lesson=6-put-get-revision"));
+
+journey("the button below the text leads to the choices of a question", async (page) => {
+  await toPress(page);
+  await page.setViewportSize(SIZES[1]);
+  const below = page.getByRole("button", { name: "Your turn" });
+  await below.filter({ hasText: await page.locator(".ask.open h3").innerText() }).waitFor();
+  const lastChoice = ".ask.open .choice:has(+ .btn)";
+  for (let turns = 0; (await page.evaluate(misfits, [lastChoice])).length > 0; turns += 1) {
+    assert.ok(turns < 4, "a few presses are enough");
+    await below.click();
+  }
+}, embed("lesson=20-putting-it-all-together"));
+
+journey("a demonstration fits both frames, and its button Next covers nothing", async (page) => {
+  for (let step = 1; step <= 3; step += 1) {
+    await rest(page);
+    await assertFits(page, `after ${step} presses`, ".way__next", ".playback .round", ".drawer__tabs button");
+    const stage = await page.locator("#stage").boundingBox();
+    assert.ok((await button(page, "Next").boundingBox()).y >= stage.y + stage.height);
+    await button(page, "Next").click();
+  }
+}, embed("lesson=demos/split-brain&present=1"));
+
+journey("a scene fits both frames, with its menus and the drawer", async (page) => {
+  await assertFits(page, "on arrival", ".first-step .btn", ".playback .round", ".drawer__tabs button");
+  for (const tab of ["Results", "Sequence", "Wire", "Legend", "Console"]) {
+    await openTab(page, tab);
+    await assertFits(page, tab, ".drawer__panel", ".drawer__tabs button", ".playback .round");
+  }
+  for (const menu of ["Add", "Faults", "Playback"]) {
+    await openMenu(page, menu);
+    await assertFits(page, menu, ".popover[open] > .popover__panel");
+    await page.keyboard.press("Escape");
+  }
+}, embed("scene=one-order"));
