@@ -10,7 +10,7 @@ use crate::view::{LessonCommand, Player, PlayerCommand};
 use crate::world::{Input, scenes};
 
 /// The stage of the sandbox, of a lesson, and of a phone.
-const SIZES: [(f64, f64); 3] = [(1280.0, 480.0), (860.0, 520.0), (390.0, 300.0)];
+const SIZES: [(f64, f64); 3] = [(1280.0, 480.0), (860.0, 520.0), (358.0, 236.0)];
 
 fn slots(world: &World) -> Slots {
     Slots::new(world.topology().clusters.iter().map(|cluster| cluster.servers.len()))

@@ -147,7 +147,7 @@ fn line(stage: &Stage, from: ProcId, to: ProcId) -> Option<(&LinkLine, bool)> {
     stage.links.iter().find_map(|line| Some((line, line.carries(from, to)?)))
 }
 
-/// Returns the room for tags: not over servers, apps, names and tapes.
+/// Returns the room for tags: not over servers, apps, their faults, names and tapes.
 fn stage_placer(stage: &Stage) -> LabelPlacer {
     let mut placer = LabelPlacer::new(stage.view);
     for cluster in &stage.clusters {
@@ -162,6 +162,10 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
     }
     for app in &stage.apps {
         placer.take(app.rect);
+    }
+    let of_servers = stage.servers.iter().flat_map(|server| &server.mark);
+    for mark in of_servers.chain(stage.apps.iter().flat_map(|app| &app.mark)) {
+        placer.take(mark.rect);
     }
     for tape in &stage.tapes {
         placer.take(tape.rect);

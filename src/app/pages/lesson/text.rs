@@ -97,7 +97,13 @@ pub(super) fn Text(
                 <CodePanel lesson=lesson/>
             </div>
             <Show when=move || has_more.get()>
-                <button type="button" class="below" class:task=hides_task data-testid="below" on:click=page_down>
+                <button
+                    type="button"
+                    class="below"
+                    class:task=hides_task
+                    data-testid="below"
+                    on:click=page_down
+                >
                     {move || if below.get() == Some(Below::Text) { "More ↓" } else { "Your turn ↓ " }}
                     {move || hides_task.get().then(|| task_words(lesson))}
                 </button>

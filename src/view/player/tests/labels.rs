@@ -70,8 +70,8 @@ fn no_overlap(labels: &[(String, Rect)], case: &str) {
     }
 }
 
-/// The size of a lesson's stage on a phone.
-const PHONE: (f64, f64) = (390.0, 262.0);
+/// The size of a lesson's stage in a frame of 358 by 640.
+const PHONE: (f64, f64) = (358.0, 236.0);
 
 #[test]
 fn no_label_is_covered_in_lessons_on_a_phone() {
