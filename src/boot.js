@@ -169,6 +169,8 @@
     const probe = { method: "HEAD", signal: AbortSignal.timeout(PATIENCE / 4) };
     const answers = (mode) => fetch(address(engine.content), { ...probe, mode }).then(Boolean, () => false);
     const [withCors, without] = await Promise.all([answers("cors"), answers("no-cors")]);
+    // A violation of the policy is reported after the request has failed.
+    await nextFrame();
     if (isRefused) {
       return new Obstacle("The host's content security policy blocks it. Add 'self' to its connect-src.");
     }

@@ -97,7 +97,8 @@ const axeSource = readFileSync(createRequire(import.meta.url).resolve("axe-core/
 /** What axe-core objects to in this page, as lines of text; what it is not sure about is left out. */
 export async function accessibilityFindings(page) {
   await page.evaluate(axeSource);
-  const { violations } = await page.evaluate(() => globalThis.axe.run());
+  // In a sandboxed frame it would copy the style sheet into an inline one, which the policy forbids.
+  const { violations } = await page.evaluate(() => globalThis.axe.run({ preload: origin !== "null" }));
   return violations.map(({ impact, id, help, nodes }) => {
     return `${impact} ${id}: ${help} (${nodes.map((node) => node.target).join("; ")})`;
   });
