@@ -128,11 +128,10 @@ fn package(site: &Path, lessons: &[String], title: Option<&str>) -> Result<Files
 fn shared_files(site: &Path) -> Result<Files> {
     let html = fs::read_to_string(site.join(EMBED_PAGE))?;
     let mut names = file_names(site)?;
-    // An embed never registers the service worker.
+    // The page links to them as "./NAME". The service worker is not among them: an embed needs none.
     names.retain(|name| {
         [".css", ".js", ".wasm"].iter().any(|end| name.ends_with(end))
-            && html.contains(&format!("/{name}\""))
-            && !html.contains(&format!("data-worker=\"./{name}\""))
+            && html.contains(&format!("\"./{name}\""))
     });
     names.push("lessons/index.json".to_owned());
     let mut files = copy(site, &names)?;
@@ -181,7 +180,7 @@ mod tests {
     fn site() -> TempDir {
         let sh = Shell::new().unwrap();
         let site = sh.create_temp_dir().unwrap();
-        let page = r#"<script src="./boot-1.js"> <meta content="./a.wasm" data-worker="./sw.js">"#;
+        let page = r#"<script src="./boot-1.js"> <meta content="./a.wasm" data-worker="sw.js">"#;
         for (name, text) in [
             ("embed.html", page),
             ("lesson-2-two.html", page),

@@ -1,0 +1,104 @@
+// What the tests of course pages share: the examples of docs/embedding.md, a course's files on a host of their
+// own, and a learner.
+
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { assertClean, newPage } from "./browser.mjs";
+
+const read = (file) => readFileSync(new URL(`../../../docs/${file}`, import.meta.url), "utf8");
+
+/** The lesson that an author begins with: a task, then a question whose second choice is right. */
+export const TEMPLATE = read("lesson-template.md");
+
+/** The blocks of code in the guide, each with the name that follows its language. */
+export const EXAMPLES = Array.from(
+  read("embedding.md").matchAll(/^ *(`{3,})\w* ?(.*)\n([^]*?)^ *\1$/gm),
+  ([, , name, code]) => ({ name, code }),
+);
+
+/** Returns an example of the guide, for the Windtunnel at this address. */
+export function example(name, site = "") {
+  const found = EXAMPLES.filter((one) => one.name === name);
+  assert.equal(found.length, 1, `the guide has one example called ${name}`);
+  return found[0].code.replaceAll("https://HOST/PATH/", site);
+}
+
+/** Returns a whole page. Its head stays open, so that the HTML may begin with a <meta>. */
+export const coursePage = (html) =>
+  `<!doctype html><html lang="en"><meta charset="utf-8"><title>A course</title>${html}`;
+
+/** Returns a new folder with these files, by path. It is removed when the process ends. */
+export function folderWith(files) {
+  const folder = mkdtempSync(join(tmpdir(), "windtunnel-"));
+  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  }
+  return folder;
+}
+
+/** Does something in a new page of a course, which may use the hosts given and must cause no error. */
+export async function visit(browser, [course, ...others], act, options = {}) {
+  const defaults = { viewport: { width: 716, height: 700 }, reducedMotion: "reduce" };
+  const { page, problems, close } = await newPage(browser, course.origin, { ...defaults, ...options });
+  try {
+    await act(page);
+    const isAllowed = (line) => others.some(({ url }) => line.startsWith(`foreign request: ${url}`));
+    assertClean(problems.filter((line) => !isAllowed(line)));
+  } finally {
+    await close();
+  }
+}
+
+/** Returns the frame of the nth iframe of a page, also within an element. */
+export async function frameOf(page, nth = 0) {
+  const frame = await (await page.locator("iframe").nth(nth).elementHandle()).contentFrame();
+  await frame.waitForURL(/embed=1/);
+  return frame;
+}
+
+/** Waits until the lesson shows the step with this heading. */
+export async function atStep(frame, title) {
+  await frame.getByRole("heading", { name: title, exact: true }).and(frame.locator(".read *")).waitFor();
+}
+
+// The learner uses only what Playwright and Puppeteer have in common.
+
+/** Presses the start button of an embed, and waits for the simulator. */
+export async function start(frame) {
+  await frame.locator("#start").click();
+  await frame.waitForSelector("html[data-started]");
+}
+
+/**
+ * Does what the lesson asks for, up to its end or to the end of the step `until`. Takes the choice with this
+ * number for every question, and lets the lesson do its tasks.
+ */
+export async function learn(frame, { choice = 1, until } = {}) {
+  const text = () => frame.evaluate(() => document.querySelector('[data-testid="beat"]').innerHTML);
+  for (let turn = 0; turn < 100; turn += 1) {
+    const found = await frame.waitForFunction(() => {
+      if (document.querySelector('[data-testid="playback"][data-busy]')) return false;
+      const parts = [".ending", ".ask.open", ".goal.open", '.way__next[aria-disabled="false"]'];
+      return parts.find((part) => document.querySelector(part));
+    });
+    const [part, before] = [await found.jsonValue(), await text()];
+    if (part === ".ending") return;
+    if (part === ".ask.open") await (await frame.$$(".ask.open .choice"))[choice - 1].click();
+    else if (part === ".goal.open") await (await buttonCalled(frame, "Do it for me")).click();
+    else if (until && before.includes(until)) return;
+    else await frame.locator(part).click();
+    // The drivers pass arguments to this wait in different ways.
+    await frame.evaluate((html) => (globalThis.readBefore = html), before);
+    await frame.waitForFunction(() => document.querySelector('[data-testid="beat"]').innerHTML !== readBefore);
+  }
+  assert.fail("the lesson does not end");
+}
+
+function buttonCalled(frame, name) {
+  const find = (name) => [...document.querySelectorAll("button")].find((it) => it.innerText.trim() === name);
+  return frame.evaluateHandle(find, name);
+}
