@@ -63,8 +63,11 @@ const CHECKS = {
       await frame.locator("#start").waitFor();
       shown.push(`${await frame.locator("html").getAttribute("data-opens")} ${await theme(frame)}`);
     }
-    const expected = ["lesson=3-a-worker-dies light", "scene=work-queue dark", "lesson=demos/split-brain light"];
-    assert.deepEqual(shown, expected);
+    assert.deepEqual(shown, [
+      "lesson=3-a-worker-dies light",
+      "scene=work-queue dark",
+      "lesson=demos/split-brain light",
+    ]);
   },
 
   async progress(page) {

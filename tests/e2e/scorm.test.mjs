@@ -120,8 +120,8 @@ test("a learner leaves, comes back at the same step, and is scored for both sess
     // The first choice is right in the first two of three questions.
     assert.deepEqual([core.score.raw, core.score.min, core.score.max], ["67", "0", "100"]);
     assert.deepEqual([core.lesson_location, core.exit], ["5", ""]);
-    assert.equal(await page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length), 0);
-  }));
+    assert.deepEqual(await page.evaluate(() => navigator.serviceWorker.getRegistrations()), []);
+  }, { serviceWorkers: "allow" }));
 
 test("an author's lesson keeps its step when its state no longer fits, and stays completed", () =>
   visit(browser, [platform], async (page) => {

@@ -1,5 +1,5 @@
-// What the tests of course pages share: the examples of docs/embedding.md, a course's files on a host of their
-// own, and a learner.
+// What the tests of course pages share: the examples of docs/embedding.md, a course's files on a host of
+// their own, and a learner.
 
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -78,7 +78,7 @@ export async function start(frame) {
  * number for every question, and lets the lesson do its tasks.
  */
 export async function learn(frame, { choice = 1, until } = {}) {
-  const text = () => frame.evaluate(() => document.querySelector('[data-testid="beat"]').innerHTML);
+  const text = () => frame.evaluate(() => document.querySelector(".read").innerHTML);
   for (let turn = 0; turn < 100; turn += 1) {
     const found = await frame.waitForFunction(() => {
       if (document.querySelector('[data-testid="playback"][data-busy]')) return false;
@@ -93,7 +93,7 @@ export async function learn(frame, { choice = 1, until } = {}) {
     else await frame.locator(part).click();
     // The drivers pass arguments to this wait in different ways.
     await frame.evaluate((html) => (globalThis.readBefore = html), before);
-    await frame.waitForFunction(() => document.querySelector('[data-testid="beat"]').innerHTML !== readBefore);
+    await frame.waitForFunction(() => document.querySelector(".read").innerHTML !== readBefore);
   }
   assert.fail("the lesson does not end");
 }
