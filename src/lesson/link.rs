@@ -9,6 +9,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
 use crate::kernel::{LoggedInput, Time};
@@ -171,11 +172,7 @@ impl Link {
 
     /// Returns the text of the link, to be put after `#s=`.
     pub fn encode(&self) -> String {
-        let json = serde_json::to_string(self).unwrap_or_default();
-        format!(
-            "{VERSION}.{}",
-            URL_SAFE_NO_PAD.encode(compress_to_vec(json.as_bytes(), COMPRESSION_LEVEL))
-        )
+        format!("{VERSION}.{}", pack(self))
     }
 
     /// Parses the text of a link.
@@ -204,10 +201,7 @@ impl Link {
             let found = version.chars().take(20).collect();
             return Err(LinkError::OtherVersion { found });
         }
-        let packed = URL_SAFE_NO_PAD.decode(body).map_err(|_| LinkError::Damaged)?;
-        let json = decompress_to_vec_with_limit(&packed, MAX_JSON_BYTES)
-            .map_err(|_| LinkError::Damaged)?;
-        let mut link: Self = serde_json::from_slice(&json).map_err(|_| LinkError::Damaged)?;
+        let mut link: Self = unpack(body).ok_or(LinkError::Damaged)?;
         if version != VERSION.to_string() {
             link.digest.clear();
         }
@@ -255,6 +249,18 @@ impl Link {
         let is_same = self.digest.is_empty() || self.digest == digest_text(world);
         self.position == world.position() && is_same
     }
+}
+
+/// Returns a value as deflated JSON in base64url.
+pub fn pack(value: &impl Serialize) -> String {
+    let json = serde_json::to_vec(value).unwrap_or_default();
+    URL_SAFE_NO_PAD.encode(compress_to_vec(&json, COMPRESSION_LEVEL))
+}
+
+/// Reads what [`pack`] has written; none if it is damaged or too large.
+pub fn unpack<T: DeserializeOwned>(text: &str) -> Option<T> {
+    let packed = URL_SAFE_NO_PAD.decode(text).ok()?;
+    serde_json::from_slice(&decompress_to_vec_with_limit(&packed, MAX_JSON_BYTES).ok()?).ok()
 }
 
 fn digest_text(world: &World) -> String {

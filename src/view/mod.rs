@@ -7,7 +7,7 @@
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
 //! `camera`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
-//! `inspect`, `lesson_panel`, `results`, `player`, `what_if`, `embed`, `write`.
+//! `inspect`, `lesson_panel`, `results`, `player`, `what_if`, `embed`, `write`, `host`.
 
 pub mod actions;
 pub mod base;
@@ -16,6 +16,7 @@ pub mod caption;
 pub mod diagram;
 pub mod embed;
 pub mod events;
+pub mod host;
 pub mod inspect;
 mod layout;
 mod lesson_panel;

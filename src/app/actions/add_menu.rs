@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::view::actions::add_menu::{AddEntry, Adds, GROUPS, cluster_action};
 use crate::view::{Entity, PlayerCommand};
 
+use crate::app::browser::url_options::UrlOptions;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
 use crate::app::widgets::icon::Icon;
@@ -15,6 +16,7 @@ use crate::app::widgets::popover::Popover;
 pub(crate) fn AddMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let overlays = expect_context::<Overlays>();
+    let embed = UrlOptions::read().embed;
     let done = Trigger::new();
     let add = move |adds: Adds| {
         done.notify();
@@ -42,7 +44,7 @@ pub(crate) fn AddMenu() -> impl IntoView {
         view! {
             <div role="group" aria-label=title>
                 <p class="kick" aria-hidden="true">{title}</p>
-                {entries.iter().map(item).collect_view()}
+                {entries.iter().filter(|entry| !(embed && entry.leaves_scene())).map(item).collect_view()}
             </div>
         }
     };

@@ -150,7 +150,8 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
         }
     });
     let waits = move || form_state.sent.with(Option::is_some) && state() != Some(State::Failed);
-    let submit = move |event: web_sys::SubmitEvent| {
+    // A sandboxed frame gets no submit event. It does get this click, also from Enter in a field.
+    let submit = move |event: web_sys::MouseEvent| {
         event.prevent_default();
         if untrack(waits) {
             return;
@@ -168,7 +169,7 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
         player.run_line(&line);
     };
     view! {
-        <form on:submit=submit novalidate>
+        <form novalidate>
             <div class="help__head">
                 <h2 id="form-title">{title}</h2>
                 <button type="button" class="btn ghost" aria-label="Close" on:click=move |_| overlays.form.set(None)>
@@ -190,7 +191,12 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
             {move || form_state.server_error(player, None)}
             <div class="form__foot">
                 <code aria-label="Command">{move || words(&form_state.command_line())}</code>
-                <button type="submit" class="btn pri" aria-disabled=move || waits().to_string()>
+                <button
+                    type="submit"
+                    class="btn pri"
+                    aria-disabled=move || waits().to_string()
+                    on:click=submit
+                >
                     {move || if waits() { "Waiting…" } else { "Run" }}
                 </button>
             </div>

@@ -1,6 +1,7 @@
 //! The controls that change the world or share it: forms, menus, buttons and sliders.
 
 pub(crate) mod add_menu;
+pub(crate) mod blocked;
 pub(crate) mod buttons;
 pub(crate) mod command_link;
 pub(crate) mod context_menu;

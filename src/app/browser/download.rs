@@ -10,6 +10,9 @@ use wasm_bindgen::{JsCast, JsValue};
 
 use crate::view::query::files::portions;
 
+/// The event on the window after a download in a sandboxed frame. Browsers do not say whether they block it.
+pub(crate) const MAY_BE_BLOCKED: &str = "windtunnel:download-may-be-blocked";
+
 /// Makes the browser save a file with these pieces. `on_progress` gets the number of copied bytes, and
 /// returns false to cancel.
 pub(crate) async fn save(
@@ -51,5 +54,10 @@ fn click_download_link(name: &str, file: &web_sys::Blob) {
         link.set_download(name.rsplit('/').next().unwrap_or(name));
         link.click();
         let _ = web_sys::Url::revoke_object_url(&url);
+    }
+    if window().origin() == "null"
+        && let Ok(event) = web_sys::Event::new(MAY_BE_BLOCKED)
+    {
+        let _ = window().dispatch_event(&event);
     }
 }

@@ -5,6 +5,7 @@ pub(crate) mod dom;
 pub(crate) mod download;
 pub(crate) mod fetch;
 pub(crate) mod focus;
+pub(crate) mod host;
 pub(crate) mod screen;
 pub(crate) mod theme;
 pub(crate) mod url_options;

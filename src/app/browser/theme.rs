@@ -68,7 +68,11 @@ impl FromStr for Theme {
 pub(crate) fn use_theme(of_host: Option<Theme>) -> RwSignal<Theme> {
     let (stored, store, _) = use_local_storage::<Theme, FromToStringCodec>(KEY);
     let theme = RwSignal::new(of_host.unwrap_or(stored.get_untracked()));
-    Effect::new(move || theme.get().apply());
-    Effect::watch(move || theme.get(), move |theme, _, _| store.set(*theme), false);
+    // `src/boot.js` has applied the first one, and a host may have changed it since.
+    let change = move |theme: &Theme, _: Option<&Theme>, _| {
+        theme.apply();
+        store.set(*theme);
+    };
+    Effect::watch(move || theme.get(), change, false);
     theme
 }

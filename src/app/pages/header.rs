@@ -39,7 +39,10 @@ pub(crate) fn Header(
         // The runs of a what-if have the title of the one that they repeat.
         _ if is_comparing.get() && before.is_some() => before.cloned().unwrap_or_default(),
         true => lesson.get().map_or_else(|| "Lesson".to_owned(), |view| view.title.clone()),
-        false => player.scene().map_or("Custom clusters", |scene| scene.title).to_owned(),
+        false => {
+            player.opened.track();
+            player.scene().map_or("Custom clusters", |scene| scene.title).to_owned()
+        }
     });
     let has_scene_menu =
         move || !embed && !in_lesson.get() && !player.presenting.get() && !is_comparing.get();
@@ -63,7 +66,10 @@ pub(crate) fn Header(
                 {move || match in_lesson.get() {
                     _ if is_comparing.get() => view! { <RunSwitch/> }.into_any(),
                     true => view! { <Steps lesson/> }.into_any(),
-                    false => view! { <AboutScene/> }.into_any(),
+                    false => {
+                        player.opened.track();
+                        view! { <AboutScene/> }.into_any()
+                    }
                 }}
             </div>
             <div class="header__menus">

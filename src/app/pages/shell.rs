@@ -17,6 +17,7 @@ use super::print;
 use super::start::Start;
 use super::workspace::Workspace;
 use super::write::WritePage;
+use crate::app::actions::blocked::BlockedDialog;
 use crate::app::actions::present;
 use crate::app::actions::share::ShareDialog;
 use crate::app::browser::dom::query;
@@ -26,6 +27,7 @@ use crate::app::browser::theme::{Theme, use_theme};
 use crate::app::browser::url_options::{UrlOptions, is_framed, is_revisit};
 use crate::app::state::autosave;
 use crate::app::state::handle::PlayerHandle;
+use crate::app::state::host;
 use crate::app::state::keys::{KeyAction, action_of};
 use crate::app::state::language::CodeLanguage;
 use crate::app::state::lesson_loader::LessonLoader;
@@ -56,7 +58,7 @@ pub(crate) fn Shell() -> impl IntoView {
     provide_context(player);
     provide_context(Screen::new());
     provide_context(CodeLanguage::new());
-    provide_context(ProgressStore::new());
+    provide_context(if options.embed { ProgressStore::unsaved() } else { ProgressStore::new() });
     let prefers_less_motion = use_media_query("(prefers-reduced-motion: reduce)");
     Effect::new(move || {
         if prefers_less_motion.get() {
@@ -86,6 +88,9 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
 
     let loader = LessonLoader::new(player, &options);
     provide_context(loader);
+    if is_framed() {
+        host::serve(player, loader, &options);
+    }
     let characters = RwSignal::new(true);
     focus::watch();
     print::show_whole_lesson(loader);
@@ -163,11 +168,17 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
         event.prevent_default();
     };
     let _ = use_event_listener(window(), ev::keydown, on_key);
+    // Following the link would add to the history, which a frame shares with its host.
+    let skip = |event: web_sys::MouseEvent| {
+        event.prevent_default();
+        focus::to_stage();
+    };
     view! {
         <div class="page" class:embed=embed class:in-lesson=loader.in_lesson class:present=player.presenting>
-            <a class="skip" href="#stage">"Skip to the play area"</a>
+            <a class="skip" href="#stage" on:click=skip>"Skip to the play area"</a>
             <Header embed theme/>
             <Workspace author/>
+            {is_framed().then(|| view! { <BlockedDialog/> })}
             {(!embed)
                 .then(|| {
                     view! {

@@ -41,7 +41,10 @@ pub(super) fn Workspace(
             <LiveRegion/>
             {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
             <PlayArea stage error=loader.error/>
-            <FirstStepHint/>
+            {move || {
+                player.opened.track();
+                view! { <FirstStepHint/> }
+            }}
             <SidePanel><TaskReminder lesson/></SidePanel>
             <div class="work__caption"><Caption/></div>
             <div class="work__bar"><PlaybackBar/></div>

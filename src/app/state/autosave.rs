@@ -12,7 +12,7 @@ use crate::view::SavedLesson;
 use super::handle::PlayerHandle;
 use super::panels::Panels;
 use super::session::{SavedSession, SessionStore};
-use crate::app::browser::url_options::{is_revisit, path_and_query};
+use crate::app::browser::url_options::{UrlOptions, is_framed, is_revisit, path_and_query};
 
 /// The beginning of the key of a lesson's state, in the storage of the browser's tab. The address follows.
 const LESSON_KEY: &str = "windtunnel.lesson";
@@ -33,6 +33,9 @@ pub(crate) fn session(player: PlayerHandle, panels: Panels, store: SessionStore)
 /// Saves the state of the lesson from now on. Returns the state that this tab has saved at this address
 /// before.
 pub(crate) fn lesson(player: PlayerHandle) -> Option<SavedLesson> {
+    if is_kept_by_host() {
+        return None;
+    }
     let location = window().location();
     let address = path_and_query();
     let shared = location.hash().ok().filter(|hash| hash.starts_with("#s=")).unwrap_or_default();
@@ -49,6 +52,9 @@ pub(crate) fn lesson(player: PlayerHandle) -> Option<SavedLesson> {
 /// Saves the two runs that are compared from now on. Returns the link to those to show: after a reload the
 /// saved one, else the one in the address.
 pub(crate) fn what_if(player: PlayerHandle, addressed: Option<&str>) -> Option<Link> {
+    if is_kept_by_host() {
+        return Link::decode(addressed?).ok();
+    }
     let (address, fragment) = (path_and_query(), window().location().hash().unwrap_or_default());
     let key = format!("{WHAT_IF_KEY}{address}{fragment}");
     let (saved, save, _) = use_session_storage::<Option<String>, JsonSerdeCodec>(key);
@@ -60,6 +66,11 @@ pub(crate) fn what_if(player: PlayerHandle, addressed: Option<&str>) -> Option<L
         Some(text) => Link::decode_saved(&text).ok(),
         None => Link::decode(addressed?).ok(),
     }
+}
+
+/// Returns whether this is an embed. Several may have the same address, so `src/host.js` keeps their states.
+fn is_kept_by_host() -> bool {
+    is_framed() && UrlOptions::read().embed
 }
 
 /// Calls a function whenever the page is hidden or left: on a phone, a page in the background may end

@@ -45,9 +45,7 @@ impl InitialWorld {
         if scenes::named(name).is_some() {
             return Self::named(name);
         }
-        let known: Vec<&str> = scenes::ALL.iter().map(|scene| scene.name).collect();
-        let known = known.join(", ");
-        Self::default_with(format!("There is no scene called {name:?}. The scenes are: {known}."))
+        Self::default_with(scenes::unknown(name))
     }
 
     fn named(name: &str) -> Result<Self, TopologyError> {
@@ -76,7 +74,5 @@ impl InitialWorld {
 /// Opens the session of a share link.
 fn shared(text: &str) -> Result<InitialWorld, LinkError> {
     let link = Link::decode(text)?;
-    let mut player = Player::replay(link.world()?, &link.inputs(), Some(link.position));
-    player.report_differences(&link);
-    Ok(InitialWorld { player, scene: link.scene })
+    Ok(InitialWorld { player: Player::for_link(&link)?, scene: link.scene })
 }

@@ -3,6 +3,7 @@
 pub(crate) mod autosave;
 pub(crate) mod catalog;
 pub(crate) mod handle;
+pub(crate) mod host;
 pub(crate) mod initial_world;
 pub(crate) mod keys;
 pub(crate) mod language;

@@ -96,6 +96,12 @@ impl ProgressStore {
         Self { progress, store }
     }
 
+    /// Creates a store that ends with the page: an embed neither reads nor changes the visitor's progress.
+    pub(crate) fn unsaved() -> Self {
+        let (progress, store) = signal(Progress::default());
+        Self { progress: progress.into(), store }
+    }
+
     /// Stores the progress in a lesson, if it is new.
     pub(crate) fn record(self, order: u32, progress: LessonProgress) {
         self.store.maybe_update(|all| all.record(order, progress));

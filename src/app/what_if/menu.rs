@@ -69,7 +69,11 @@ fn Row(row: MenuRow, done: Trigger) -> impl IntoView {
         view! { <button type="button" class="btn" on:click=choose>{label}</button> }
     };
     let (text, error) = (RwSignal::new(String::new()), RwSignal::new(None::<String>));
-    let submit = move |event: web_sys::SubmitEvent| {
+    // A sandboxed frame gets no submit event.
+    let submit = move |event: web_sys::KeyboardEvent| {
+        if event.key() != "Enter" || event.is_composing() {
+            return;
+        }
         event.prevent_default();
         let (Some(target), text) = (target.get_untracked(), text.get_untracked()) else { return };
         match player.command_what_if(|what_if, stage| {
@@ -81,7 +85,7 @@ fn Row(row: MenuRow, done: Trigger) -> impl IntoView {
     };
     let field = takes_text.then(|| {
         view! {
-            <form on:submit=submit>
+            <form on:keydown=submit>
                 <input
                     type="text"
                     placeholder="other ↵"

@@ -41,6 +41,15 @@ impl Playthrough {
         entered.unwrap_or(0)
     }
 
+    /// Returns the reader's step, or the one that they have just entered if nothing of it was shown yet.
+    pub fn chosen_step(&self) -> usize {
+        let mut unseen = self.log.iter().skip(self.shown.max(self.seen));
+        match unseen.any(|entry| matches!(entry.event, LessonEvent::Entered(_))) {
+            true => self.furthest_step(),
+            false => self.step(),
+        }
+    }
+
     /// Returns the last step that was entered.
     pub fn furthest_step(&self) -> usize {
         self.log
@@ -186,6 +195,18 @@ impl Playthrough {
     /// Returns the reader's choices so far, in order; nothing where they declined to choose.
     pub fn answers(&self) -> impl Iterator<Item = Option<usize>> {
         self.chosen.values().copied()
+    }
+
+    /// Returns the step and item of each question that both the reader and the engine have answered, and
+    /// whether they agree. A reader who declined to choose does not.
+    pub fn verdicts(&self) -> impl Iterator<Item = ((usize, usize), bool)> {
+        self.log_by_step().filter_map(|(step, entry)| {
+            let LessonEvent::Answered(item, value) = &entry.event else { return None };
+            let at = (step, *item);
+            let Part::Ask(ask) = &self.lesson.item(at)?.part else { return None };
+            let choice = self.chosen.get(&at)?.and_then(|choice| ask.choices.get(choice));
+            Some((at, choice.is_some_and(|choice| choice.value == *value)))
+        })
     }
 
     /// Returns the text of the reader's choice for each question of the lesson; empty where they made none.

@@ -25,6 +25,16 @@ pub enum Adds {
     App(&'static str),
 }
 
+/// The label of the action that leaves the scene.
+const NEW_CLUSTERS: &str = "Start with new clusters";
+
+impl AddEntry {
+    /// Returns whether it leaves the scene, which an embed never does.
+    pub fn leaves_scene(&self) -> bool {
+        self.adds == Adds::Action(NEW_CLUSTERS)
+    }
+}
+
 /// Returns the action of a cluster that has this label.
 pub fn cluster_action(label: &str) -> Option<MenuAction> {
     ACTIONS.iter().find(|action| action.on == AppliesTo::Cluster && action.label == label).copied()
@@ -52,12 +62,7 @@ const ON_SERVERS: &[AddEntry] = &[
     form("Key-value bucket", "Create bucket", Icon::Key, "Keys with values, history and a TTL"),
     form("Object store", "Create object store", Icon::Copy, "Files with metadata"),
     form("Message", "Publish", Icon::Send, "Publish one by hand"),
-    form(
-        "New clusters",
-        "Start with new clusters",
-        Icon::Restart,
-        "Leave this scene and start empty",
-    ),
+    form("New clusters", NEW_CLUSTERS, Icon::Restart, "Leave this scene and start empty"),
 ];
 
 const APPS: &[AddEntry] = &[

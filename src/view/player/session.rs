@@ -99,6 +99,16 @@ impl Player {
         Self::with_playback(playback)
     }
 
+    /// Creates a player at the moment of a share link, without its lesson.
+    ///
+    /// # Errors
+    /// If the session's world cannot be made.
+    pub fn for_link(link: &Link) -> Result<Self, LinkError> {
+        let mut player = Self::replay(link.world()?, &link.inputs(), Some(link.position));
+        player.report_differences(link);
+        Ok(player)
+    }
+
     /// Creates a player that replays all of a session while it ticks, then shows a position. Each command
     /// finishes that first; only [`PlayerCommand::Cancel`] ends it. `talk`: see [`super::is_talk`].
     ///

@@ -83,6 +83,12 @@ pub fn named(name: &str) -> Option<Topology> {
     find(name).map(|scene| (scene.topology)())
 }
 
+/// Returns the error for a name that no scene has.
+pub fn unknown(name: &str) -> String {
+    let known: Vec<&str> = ALL.iter().map(|scene| scene.name).collect();
+    format!("There is no scene called {name:?}. The scenes are: {}.", known.join(", "))
+}
+
 /// Returns a client of a scene's cluster.
 fn client(name: &str, cluster: &str, server: &str, role: Role) -> ClientSpec {
     ClientSpec { server: Some(server.to_owned()), ..ClientSpec::new(name, cluster, role) }

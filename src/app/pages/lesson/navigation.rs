@@ -9,7 +9,7 @@ use crate::view::{LessonCommand, PlayerCommand};
 use super::text::go_to_open_part;
 use super::{CurrentLesson, is_at_rest};
 use crate::app::browser::dom::query;
-use crate::app::browser::url_options::is_framed;
+use crate::app::browser::url_options::{UrlOptions, is_framed};
 use crate::app::state::catalog;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::lesson_loader::LessonLoader;
@@ -40,7 +40,8 @@ pub(super) fn Navigation(
     });
     // Loaded when it is needed: a reader who stops before the end needs no list.
     Effect::new(move |_| {
-        if !is_end.get() {
+        // An embed stays on the lesson that its author chose.
+        if !is_end.get() || UrlOptions::read().embed {
             return;
         }
         // A third-party lesson has no place among ours.

@@ -10,6 +10,7 @@ use leptos::task::spawn_local;
 use crate::view::Prepared;
 
 use super::{PlayerHandle, PlayerState};
+use crate::app::browser::host::request_visible_frame;
 
 /// The pause between two slices of background work, in milliseconds, so that the page stays responsive.
 const PREPARE_EVERY_MS: u32 = 25;
@@ -53,7 +54,7 @@ impl PlayerHandle {
         });
         self.console_version.update(|count| *count += 1);
         if start {
-            request_animation_frame(move || self.tick());
+            request_visible_frame(move || self.tick());
         }
         self.prepare(false);
     }
@@ -96,7 +97,7 @@ impl PlayerHandle {
             self.console_version.update(|count| *count += 1);
         }
         if more {
-            request_animation_frame(move || self.tick());
+            request_visible_frame(move || self.tick());
         }
     }
 }

@@ -10,6 +10,7 @@ use crate::view::{Entity, PlayerCommand};
 use crate::world::{Topology, World};
 
 use super::{PlayerHandle, PlayerState};
+use crate::app::browser::url_options::UrlOptions;
 use crate::app::state::panels::DrawerTab;
 
 impl PlayerHandle {
@@ -85,8 +86,13 @@ impl PlayerHandle {
 }
 
 impl PlayerState {
-    /// Shows another world. Like another scene, it is a new page.
+    /// Shows another world. Like another scene, it is a new page, so an embed does not go there.
     fn navigate_to(&mut self, topology: Topology) {
+        if UrlOptions::read().embed {
+            let notice =
+                "This frame stays with its clusters. Open it in the sandbox to start with others.";
+            return self.player.dispatch(PlayerCommand::ShowNotice(notice.to_owned()));
+        }
         match World::new(topology.clone()) {
             Ok(world) => {
                 let link = Link::new(SceneRef::Own(Box::new(topology)), &[], &world).encode();

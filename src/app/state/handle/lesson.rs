@@ -2,8 +2,6 @@
 
 use std::sync::Arc;
 
-use leptos::prelude::*;
-
 use crate::lesson::Lesson;
 use crate::lesson::link::{Link, SceneRef};
 use crate::view::{Player, PlayerCommand, SavedLesson};
@@ -42,9 +40,7 @@ impl PlayerHandle {
 
     /// Returns the state of the lesson for a reload; none outside lessons.
     pub(crate) fn save_lesson(self) -> Option<SavedLesson> {
-        self.state.with_value(|state| {
-            state.what_if.parked().map_or(&state.player, |(_, player)| player).save_lesson()
-        })
+        self.with_own(|_, player| player.save_lesson())
     }
 
     /// Resumes the lesson of a shared session, at its place or beside it.

@@ -69,6 +69,8 @@ pub(crate) struct PlayerHandle {
     pub(crate) drawer_tab: RwSignal<Option<DrawerTab>>,
     /// Files that were dropped on a store on the stage, for the panel of that store.
     pub(crate) dropped_files: RwSignal<Option<(Entity, web_sys::FileList)>, LocalStorage>,
+    /// Notifies when the host of a frame has put another world on the stage.
+    pub(crate) opened: Trigger,
     state: StoredValue<PlayerState, LocalStorage>,
 }
 
@@ -104,6 +106,7 @@ impl PlayerHandle {
             prompt: RwSignal::new(None),
             drawer_tab: RwSignal::new(None),
             dropped_files: RwSignal::new_local(None),
+            opened: Trigger::new(),
             state: StoredValue::new_local(state),
         })
     }
@@ -127,13 +130,24 @@ impl PlayerHandle {
         self.refresh();
     }
 
+    /// Shows another player, which began in this scene.
+    pub(crate) fn open_world(self, scene: SceneRef, player: Player) {
+        self.replace_player(scene, player);
+        self.opened.notify();
+    }
+
+    /// Reads the user's own player and its scene, even while a what-if is on the stage.
+    pub(crate) fn with_own<T>(self, read: impl FnOnce(&SceneRef, &Player) -> T) -> T {
+        self.state.with_value(|state| {
+            let (scene, player) = state.what_if.parked().unwrap_or((&state.scene, &state.player));
+            read(scene, player)
+        })
+    }
+
     /// Returns the session as a link with everything that follows this moment, and the position of this
     /// moment. None in a lesson, which is saved by itself.
     pub(crate) fn session(self) -> Option<(Link, u64)> {
-        self.state.with_value(|state| {
-            let (scene, player) = state.what_if.parked().unwrap_or((&state.scene, &state.player));
-            player.save(scene.clone())
-        })
+        self.with_own(|scene, player| player.save(scene.clone()))
     }
 
     /// Begins the scene again; nothing of the session is left.
