@@ -111,6 +111,7 @@
     setState(state) { this.#send({ type: "setState", state }); }
 
     getState() {
+      if (this.#connection && !this.#frame) return Promise.reject(new Error(this.shadowRoot.textContent));
       const id = ++this.#ids;
       this.#send({ type: "getState", id });
       return new Promise((resolve, reject) => this.#asked.set(id, { resolve, reject }));
@@ -124,7 +125,7 @@
       // The frame keeps its step under this name.
       const place = [...document.querySelectorAll("wind-tunnel")].indexOf(this);
       const src = this.getAttribute("src");
-      frame.name = `${location.pathname} ${this.id || place} ${src ?? ""}`;
+      frame.name = `${location.pathname}${location.search} ${this.id || place} ${src ?? ""}`;
       frame.title = this.#title();
       frame.loading = this.#outbox.length > 0 ? "eager" : "lazy";
       frame.allow = "fullscreen; clipboard-write";
@@ -231,6 +232,8 @@
       if (message.type === "error" && message.id === "src") return this.#fail(message.message);
       if (message.type === "ready" && !message.started) {
         this.#isHeard = true;
+        // After a reload, the frame has the theme in its address again.
+        this.#theme = undefined;
         this.#sendTheme();
         this.#begin();
       }
