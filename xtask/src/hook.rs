@@ -52,12 +52,13 @@ fn style_sheet(line: &str) -> Option<&str> {
 /// Writes the static pages and their pictures. If `SITE_URL` is set, it is the address at which the site
 /// will be published.
 fn write_pages(sh: &Shell, folder: &Path) -> Result<()> {
+    // `cargo xtask serve` waits for this after every change.
     let is_release = sh.var("TRUNK_PROFILE")? == "release";
-    let site = build_binary(sh, "site", if is_release { "test" } else { "dev" })?;
-    let previews = is_release.then_some("--previews");
+    let (profile, effort) = if is_release { ("test", "--previews") } else { ("dev", "--draft") };
+    let site = build_binary(sh, "site", profile)?;
     let url = sh.var("SITE_URL").ok().filter(|url| !url.is_empty());
     let url = url.map(|url| format!("--url={url}"));
-    Ok(cmd!(sh, "{site} {folder} {previews...} {url...}").quiet().run()?)
+    Ok(cmd!(sh, "{site} {folder} {effort} {url...}").quiet().run()?)
 }
 
 /// Tells index.html which other pages there are. `src/boot.js` finds the one for an old address among them.

@@ -9,9 +9,8 @@ mod still;
 #[cfg(test)]
 mod tests;
 
-use std::panic::resume_unwind;
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::{fs, thread};
 
 use anyhow::{Context, Result};
 use clap::Parser;
@@ -32,17 +31,20 @@ struct Options {
     /// Also write the pictures as PNG, for link previews
     #[arg(long)]
     previews: bool,
+    /// Show each lesson at its beginning, which is much quicker than finding its best step
+    #[arg(long)]
+    draft: bool,
 }
 
 fn main() -> Result<()> {
-    let Options { folder, url, previews } = Options::parse();
+    let Options { folder, url, previews, draft } = Options::parse();
     let url = url.map(|url| format!("{}/", url.trim_end_matches('/')));
     let template = read(&folder.join("index.html"))?;
     let css = ColorScheme::Light.resolve(&style_sheets(&folder, &template)?);
     let painter = Painter::new(&css, ColorScheme::Light);
     let fonts = previews.then(preview::fonts);
     fs::create_dir_all(folder.join(document::STILLS))?;
-    for page in pages(&Catalog::read(&folder)?, url.as_deref())? {
+    for page in pages(&Catalog::read(&folder)?, url.as_deref(), draft)? {
         fs::write(folder.join(&page.file), page.html(&template, url.as_deref())?)?;
         let Some(model) = &page.picture else { continue };
         let picture = svg::file(model, &painter);
@@ -55,17 +57,11 @@ fn main() -> Result<()> {
 }
 
 /// Returns all pages of the site.
-fn pages(catalog: &Catalog, url: Option<&str>) -> Result<Vec<Page>> {
+fn pages(catalog: &Catalog, url: Option<&str>, is_draft: bool) -> Result<Vec<Page>> {
     let mut pages = vec![start::page(catalog, url)?, still::neutral()];
-    // Playing the lessons takes most of the time, and `cargo xtask serve` waits for it.
-    thread::scope(|scope| {
-        let lessons = catalog.lessons.iter().chain(&catalog.demonstrations);
-        let play = |entry| scope.spawn(move || still::lesson(&catalog.lesson(entry)?));
-        for thread in lessons.map(play).collect::<Vec<_>>() {
-            pages.push(thread.join().unwrap_or_else(|panic| resume_unwind(panic))?);
-        }
-        anyhow::Ok(())
-    })?;
+    for entry in catalog.lessons.iter().chain(&catalog.demonstrations) {
+        pages.push(still::lesson(&catalog.lesson(entry)?, is_draft)?);
+    }
     for scene in scenes::ALL {
         pages.push(still::scene(scene)?);
     }

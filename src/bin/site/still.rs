@@ -15,7 +15,7 @@ use windtunnel::world::scenes::Scene;
 
 use crate::document::Page;
 
-/// The width and height of the stage in a frame of 700 by 520. The picture in a file has this size, too.
+/// The width and height of the stage in a frame of 700 by 520.
 const MEDIUM: Size = (700.0, 404.0);
 /// The same in a frame of 358 by 640.
 const NARROW: Size = (358.0, 524.0);
@@ -23,14 +23,16 @@ const NARROW: Size = (358.0, 524.0);
 const WIDE_LESSON: Size = (845.0, 522.0);
 /// The same for a scene in that window.
 const WIDE_SCENE: Size = (1280.0, 522.0);
+/// The same in a file, if there are more clusters than the medium size shows unfolded.
+const LARGE: Size = (1200.0, 630.0);
 /// The screen time of one tick, in milliseconds.
 const TICK_MS: f64 = 100.0;
 
 /// A width and a height in pixels.
 type Size = (f64, f64);
 
-/// Returns the page of a lesson or a demonstration.
-pub(crate) fn lesson(lesson: &Arc<Lesson>) -> Result<Page> {
+/// Returns the page of a lesson or a demonstration. A draft does not play it to find a good picture.
+pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
     let start =
         if lesson.order > LAST_LESSON { "Start the demonstration" } else { "Start the lesson" };
     let text = html! {
@@ -45,7 +47,9 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>) -> Result<Page> {
     };
     let mut player = Player::for_lesson(Arc::clone(lesson))?;
     let first = laid_out(&mut player, WIDE_LESSON);
-    go_to_fullest_step(&mut player, lesson);
+    if !is_draft {
+        go_to_fullest_step(&mut player, lesson);
+    }
     let (pictures, model) = pictures(&mut player, first);
     Ok(Page {
         file: page::of_lesson(&lesson.file),
@@ -116,7 +120,7 @@ pub(crate) fn drawing(shape: &Shape) -> Markup {
     PreEscaped(shape.to_string())
 }
 
-/// Returns the pictures of which `style/still.css` shows one, and the model of the medium one. The player's
+/// Returns the pictures of which `style/still.css` shows one, and the model for the files. The player's
 /// moment comes in two sizes: scaled down, its labels could not be read. `first` is what the engine shows
 /// first in a wide window, where it takes over at once.
 fn pictures(player: &mut Player, first: ViewModel) -> (Markup, ViewModel) {
@@ -131,8 +135,8 @@ fn pictures(player: &mut Player, first: ViewModel) -> (Markup, ViewModel) {
         picture.children.retain(|shape| !is_patterns(shape));
         all.0 += &picture.to_string();
     }
-    let [(_, medium), ..] = models;
-    (all, medium)
+    let is_large = player.world().topology().clusters.len() > 2;
+    (all, laid_out(player, if is_large { LARGE } else { MEDIUM }))
 }
 
 /// Returns a player at the beginning of a scene.

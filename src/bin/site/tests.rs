@@ -16,7 +16,7 @@ fn root() -> &'static Path {
 
 #[test]
 fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
-    let pages = pages(&Catalog::read(root()).unwrap(), Some(URL)).unwrap();
+    let pages = pages(&Catalog::read(root()).unwrap(), Some(URL), false).unwrap();
     let sheets = fs::read_dir(root().join("style")).unwrap().map(|file| file.unwrap().path());
     let sheets: BTreeSet<_> = sheets.collect();
     let css: String = sheets.iter().map(|sheet| read(sheet).unwrap()).collect();
@@ -44,7 +44,7 @@ fn a_lesson_is_written_as_text_and_never_as_html() {
     let text = read(&root().join("demos/worker-dies.md")).unwrap();
     let text = text.replace("A worker dies", "A \"><script>").replace("The shop", "The <img> shop");
     let lesson = Arc::new(Lesson::parse("demos/worker-dies.md", &text).unwrap());
-    let html = still::lesson(&lesson).unwrap().html(TEMPLATE, None).unwrap();
+    let html = still::lesson(&lesson, true).unwrap().html(TEMPLATE, None).unwrap();
     assert!(html.contains("data-opens=\"lesson=demos/worker-dies\""));
     assert!(html.contains("The &lt;img&gt; shop publishes tasks. <code>worker-1</code> does them"));
     assert!(html.contains("A &quot;&gt;&lt;script&gt;") && !html.contains("<script>"));
