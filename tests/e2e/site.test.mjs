@@ -49,13 +49,13 @@ test("the start page stays in its place, and gets the learner's progress", async
     return parts.evaluateAll((all) => all.map((part) => part.getBoundingClientRect().toJSON()));
   };
   const still = await places();
-  assert.deepEqual(await accessibilityFindings(page), []);
   await page.locator("#theme").focus();
   release();
   await started(page);
   assert.deepEqual(await places(), still);
   assert.equal(await page.evaluate(() => document.activeElement.id), "theme");
   await page.getByRole("link", { name: /^1\. .*✓ done/ }).waitFor();
+  assert.deepEqual(await accessibilityFindings(page), []);
   const next = page.getByRole("link", { name: "Go on: 2. Work queue" });
   assert.equal(await next.getAttribute("href"), "lesson-2-work-queue.html");
   await page.getByRole("button", { name: "Clear my progress" }).click();
