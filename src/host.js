@@ -85,10 +85,15 @@
   function announce(message) {
     if (message.markdown === undefined || "opens" in root.dataset) return false;
     waiting.push(message);
-    const title = /^title:[ \t]*(.+)/m.exec(message.markdown)?.[1].slice(0, 200);
+    const value = (key) => new RegExp(`^${key}:[ \\t]*(.+)`, "m").exec(message.markdown)?.[1].slice(0, 200);
     whenParsed(() => {
       const heading = document.querySelector("#still h1");
-      if (title && heading) heading.textContent = title;
+      if (heading) heading.textContent = value("title") ?? heading.textContent;
+      const summary = document.createElement("p");
+      summary.className = "still__summary";
+      summary.textContent = `${value("summary") ?? ""}\nA third-party lesson, played by Windtunnel.`;
+      document.querySelector(".still__summary")?.remove();
+      document.querySelector("#still .still__picture")?.append(summary);
     });
     return true;
   }

@@ -104,11 +104,11 @@ impl Embed {
         format!("{site}{}?embed=1{}{fragment}", self.subject.page(), options.collect::<String>())
     }
 
-    /// Returns it as an `<iframe>`, which nearly every host accepts.
+    /// Returns it as an `<iframe>`, which nearly every host accepts. Many of them would drop a `style`.
     pub fn iframe(&self, site: &str) -> String {
         let own = attributes([("src", self.address(site)), ("title", self.title.clone())]);
         format!(
-            r#"<iframe{own} width="100%" height="520" loading="lazy" allow="fullscreen; clipboard-write"></iframe>"#
+            r#"<iframe{own} width="100%" height="520" frameborder="0" loading="lazy" allow="fullscreen; clipboard-write"></iframe>"#
         )
     }
 

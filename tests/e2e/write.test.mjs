@@ -94,7 +94,9 @@ journey("the file and the HTML from Publish give a page with a tick", "?write", 
 
   await page.goto(`${host.origin}/course/`);
   const lesson = preview(page);
+  await lesson.getByText("Is the order lost?").waitFor();
   await button(lesson, /^Start/).click();
+  await lesson.getByText("Now publish an order yourself").waitFor();
   await lesson.getByText("Third-party lesson").waitFor();
   await button(lesson.locator(".stage__svg"), /^shop: publish /).click();
   await lesson.getByText("Well done").waitFor();
