@@ -114,7 +114,7 @@ test("the saved stage looks like the live one, without the page's styles", async
     await started(page);
     const live = await page.locator(".stage__svg").evaluate(paints);
     assert.ok(Object.keys(live).length > 30);
-    await page.getByRole("button", { name: "More", exact: true }).click();
+    await page.getByLabel("More", { exact: true }).click();
     const download = page.waitForEvent("download");
     await page.getByRole("button", { name: "Save the stage as SVG" }).click();
     const body = await readFile(await (await download).path());
