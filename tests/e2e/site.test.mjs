@@ -92,9 +92,9 @@ function paints(root) {
     return pen.getImageData(0, 0, 1, 1).data.join();
   };
   const all = {};
-  for (const shape of root.querySelectorAll("g :is(rect, path, circle, text):not(.vacant *)")) {
+  for (const shape of root.querySelectorAll("rect:not([width='100%']), path, circle, text")) {
     const style = getComputedStyle(shape);
-    if (shape.closest(".takes") || style.visibility === "hidden") continue;
+    if (shape.closest(".vacant, .takes") || style.visibility === "hidden") continue;
     const place = ["x", "y", "width", "cx", "cy", "d"].map((name) => shape.getAttribute(name));
     // Of a shape that is drawn twice, the first has the stroke.
     all[[shape.tagName, place, shape.textContent]] ??= [
@@ -121,7 +121,8 @@ test("the saved stage looks like the live one, without the page's styles", async
     const slide = await browser.newPage();
     await slide.route("**/*", (route) => route.fulfill({ body, contentType: "image/svg+xml" }));
     await slide.goto(`${host.url}slide.svg`);
-    assert.deepEqual(await slide.evaluate(`(${paints})(document)`), live, scene);
+    const saved = await slide.evaluate(`(${paints})(document)`);
+    for (const shape in { ...live, ...saved }) assert.deepEqual(saved[shape], live[shape], `${scene}: ${shape}`);
     await slide.close();
   }
   assertClean(problems);
