@@ -107,6 +107,7 @@ async function refuses(page, message, reason) {
 }
 
 async function start(page, id) {
+  await page.locator(`#${id}`).scrollIntoViewIfNeeded();
   const frame = await frameIn(page, `#${id} iframe`);
   await frame.locator("#start").click();
   await started(frame);
@@ -155,7 +156,8 @@ inCourse("ten embeds are stills that follow the page", () => script() + script('
     assert.equal(page.engines.length, 0);
     await start(page, "e0");
     assert.deepEqual(page.engines, [frame]);
-  });
+    // The accessibility checker tries to reach into the frames.
+  }, { expected: /postMessage.*target origin/ });
 
 const TWINS = ["a", "b"].map((id) => `<wind-tunnel id="${id}" lesson="${LESSON}"></wind-tunnel>`).join("");
 
@@ -201,7 +203,11 @@ async (page) => {
     assert.match(await page.locator(`#${from}`).getByRole("alert").innerText(), reason);
   }
   await button(await start(page, "mine"), "yes").click();
-  assert.deepEqual((await hear(page, { type: "completed" }, "fired")).score, { correct: 1, of: 1 });
+  const { score } = await hear(page, { type: "completed" }, "fired");
+  assert.deepEqual(score, { correct: 1, of: 1 });
+  await page.reload();
+  await start(page, "mine");
+  assert.deepEqual((await hear(page, { type: "completed" }, "fired")).score, score);
 }, { expected: /404|ERR_ABORTED/ });
 
 inCourse("a plain frame hears its parent, and refuses what is malformed",
@@ -240,7 +246,7 @@ inCourse("a plain frame hears its parent, and refuses what is malformed",
     await refuses(page, { type: "open", link: "3.AAAA" }, /damaged/);
     await refuses(page, { type: "open", markdown: "Hello" }, /---/);
     assert.equal(await getState(page), state);
-    assert.equal(await frame.getByRole("alert").count(), 0);
+    assert.equal(await frame.getByTestId("notice").textContent(), "");
 
     const shows = (name) => frame.getByRole("heading", { level: 1, name }).waitFor({ state: "attached" });
     await post(page, { type: "open", scene: "one-order" });
@@ -275,7 +281,7 @@ inCourse("a sandboxed frame works, and shows the links that it cannot follow",
       ["BY_KEY", () => page.keyboard.press("Enter")],
     ]) {
       await add(frame, "Key-value bucket");
-      await dialog.getByRole("textbox").first().fill(name);
+      await dialog.getByLabel("Bucket", { exact: true }).fill(name);
       await send();
       await dialog.waitFor({ state: "hidden" });
       await rest(frame);
