@@ -61,15 +61,17 @@ function assertNear(found, expected, what) {
 const box = async (locator) => Object.values(await locator.boundingBox());
 const picture = (frame) => frame.locator("#still").getByRole("img");
 
-test("a lesson can be read while the engine comes, and stays in place when it takes over", async (t) => {
+async function readsAndStays(t, viewport) {
   const [engine, file, asked] = [gate(), gate(), gate()];
   const read = readAfter(".md", () => (asked.open(), file.reached));
-  const { host, page, problems } = await visit(t, LESSON, { host: { read, halfway: () => engine.reached } });
+  const options = { host: { read, halfway: () => engine.reached }, viewport, reducedMotion: "reduce" };
+  const { host, page, problems } = await visit(t, LESSON, options);
   await page.getByRole("progressbar", { name: "Loading the simulator…" }).waitFor();
   // Half of it has been sent, and no more than that comes.
   await page.waitForFunction(() => Math.abs(document.getElementById("loaded").position - 0.5) < 0.01);
   const texts = [
-    page.getByRole("heading", { name: TITLE, level: 1 }),
+    // On a phone, the title makes room for the steps.
+    ...(viewport.width > 600 ? [page.getByRole("heading", { name: TITLE, level: 1 })] : []),
     page.getByRole("heading", { name: "A worker takes a task" }),
     page.locator("p", { hasText: "The shop sends an email" }),
   ];
@@ -88,7 +90,12 @@ test("a lesson can be read while the engine comes, and stays in place when it ta
   assertNear(await box(page.locator(".stage__svg")), stage, "the picture");
   assert.equal(host.served.filter(({ file }) => file.endsWith(".css")).length, 1);
   assertClean(problems);
-});
+}
+
+for (const [width, height] of [[1440, 900], [390, 844]]) {
+  test(`a lesson can be read while the engine comes, and then stays in place: ${width}x${height}`, (t) =>
+    readsAndStays(t, { width, height }));
+}
 
 test("a click before the engine is not lost, on the start page and at a scene's old address", async (t) => {
   for (const [address, name] of [["", "Publish an order, and watch it"], ["?scene=one-order", /^Start/]]) {
@@ -100,7 +107,8 @@ test("a click before the engine is not lost, on the start page and at a scene's 
     assert.deepEqual(await accessibilityFindings(page), []);
     engine.open();
     await started(page);
-    await page.getByTestId("caption").getByText(/checkout.*(publishes|sends)/).first().waitFor();
+    // The order is on its way, or stored already. Without the click, the scene would rest.
+    await page.getByRole("button", { name: "Pause" }).or(page.locator(".cell.live")).first().waitFor();
     assert.equal(page.url(), host.url + address);
     assertClean(problems);
   }
