@@ -49,7 +49,7 @@ function painted(page) {
 }
 
 async function measure(what, page, address, { starts = true } = {}) {
-  await page.goto(host.url + address, { waitUntil: starts ? "commit" : "networkidle" });
+  await page.goto(host.url + address, { waitUntil: starts ? "commit" : "load" });
   const readable = seconds(await painted(page));
   const runs = starts ? seconds(await until(page, () => globalThis.startedAt)) : "";
   console.log(`| ${what} | ${readable} | ${runs} | ${traffic()} |`);
@@ -75,7 +75,7 @@ async function secondVisit() {
 /** Counts the bytes of a course page with ten embeds, before and after two of them are started. */
 async function tenEmbeds(what, path) {
   const { page, close } = await newTab({ isSlow: false });
-  await page.goto(host.origin + path, { waitUntil: "networkidle" });
+  await page.goto(host.origin + path);
   console.log(`| ${what}, untouched | | | ${traffic()} |`);
   for (const frame of page.mainFrame().childFrames().slice(0, 2)) {
     await frame.locator("#start").click();
