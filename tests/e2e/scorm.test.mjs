@@ -56,7 +56,6 @@ async function enrol(page) {
 async function begin(page, { href }, cmi = {}) {
   const loaded = page.waitForEvent("framenavigated", (frame) => frame.url().includes("embed=1"));
   await page.evaluate(([href, cmi]) => {
-    // The runtime logs what it refuses as an error, which fails the test.
     globalThis.API = new Scorm12API({ logLevel: 4 });
     API.loadFromJSON({ cmi });
     API.on("LMSCommit", () => (globalThis.committed = API.renderCMIToJSONObject().cmi));
@@ -68,6 +67,7 @@ async function begin(page, { href }, cmi = {}) {
 
 /** Leaves the lesson. Returns the record as it was last committed. */
 async function leave(page) {
+  assert.equal(await page.frame("sco").locator("#notice").textContent(), "", "the runtime refused nothing");
   await page.evaluate(() => frames.sco.location.replace("about:blank"));
   await page.waitForFunction(() => API.isTerminated());
   return page.evaluate(() => committed);
@@ -138,7 +138,9 @@ test("an author's lesson keeps its step when its state no longer fits, and stays
     await frame.getByText("No order was lost").waitFor();
     assert.equal((await leave(page)).core.lesson_status, "completed");
 
-    await begin(page, lesson, { core: { lesson_mode: "browse" } });
+    frame = await begin(page, lesson, { core: { lesson_mode: "browse" } });
+    await frame.getByRole("heading", { name: "My first lesson" }).waitFor();
+    await frame.waitForLoadState();
     assert.equal(await leave(page), undefined, "a preview records nothing");
   }));
 
