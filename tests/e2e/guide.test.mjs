@@ -45,6 +45,9 @@ const CHECKS = {
     assert.ok(await page.getByText("Lesson completed").isHidden());
     await learn(frame);
     await page.getByText("✓ Lesson completed").waitFor();
+    const later = await page.context().newPage();
+    await later.goto(page.url());
+    await later.getByText("✓ Lesson completed").waitFor();
   },
 
   async options(page) {
