@@ -136,7 +136,7 @@ pub enum Source<'a> {
     Text(&'a str),
 }
 
-/// Returns the HTML for an author's own lesson, with a tick that appears when it is completed.
+/// Returns the HTML for an author's own lesson, with a tick that appears when it is completed, and stays.
 pub fn own_lesson(source: Source<'_>, site: &str) -> String {
     let script = script(site);
     let element = element([match source {
@@ -147,10 +147,14 @@ pub fn own_lesson(source: Source<'_>, site: &str) -> String {
         r#"{script}
 {element}
 <p id="done" hidden>&check; Lesson completed</p>
-<script>
+<script type="module">
+  const done = document.getElementById("done");
+  const key = "completed " + location.pathname;
   document.querySelector("wind-tunnel").addEventListener("windtunnel-completed", () => {{
-    document.getElementById("done").hidden = false;
+    done.hidden = false;
+    localStorage.setItem(key, "yes");
   }});
+  done.hidden = !localStorage.getItem(key);
 </script>"#
     )
 }

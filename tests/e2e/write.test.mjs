@@ -96,13 +96,15 @@ journey("the file and the HTML from Publish give a page with a tick", "?write", 
   const lesson = preview(page);
   await lesson.getByText("Is the order lost?").waitFor();
   await button(lesson, /^Start/).click();
-  await lesson.getByText("Now publish an order yourself").waitFor();
+  await heading(lesson, "Now publish an order yourself.").waitFor();
   await lesson.getByText("Third-party lesson").waitFor();
   await button(lesson.locator(".stage__svg"), /^shop: publish /).click();
   await lesson.getByText("Well done").waitFor();
   await button(lesson, "Next").click();
   assert.ok(await page.getByText("Lesson completed").isHidden());
   await button(lesson, /two copies are left/).click();
+  await page.getByText("✓ Lesson completed").waitFor();
+  await page.reload();
   await page.getByText("✓ Lesson completed").waitFor();
 });
 

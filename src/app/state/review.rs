@@ -1,4 +1,4 @@
-//! Runs the review of a third-party lesson in slices, so that the page stays responsive and it can be stopped.
+//! Runs the review of a third-party lesson in slices: the page stays responsive, and it can be stopped.
 
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;

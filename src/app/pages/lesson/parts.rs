@@ -53,7 +53,7 @@ fn done_by_lesson(player: PlayerHandle, actions: Vec<ActionText>) -> AnyView {
     }
     view! {
         <details class="fold">
-            <summary>{format!("What the lesson does here, in {count} steps")}</summary>
+            <summary>{format!("What the lesson does here: {count} actions")}</summary>
             {list}
         </details>
     }

@@ -33,8 +33,8 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
                 <button type="button" class="btn" on:click=move |_| store.download()>"Download "{file}</button>
                 " and put it beside your page."
             </p>
-            <p>"Copy this HTML into your page. It shows a tick when a learner completes the lesson."</p>
-            <CopyField text=html label="The HTML for your page" rows=9/>
+            <p>"Copy this HTML into your page. It shows a tick when a learner completes the lesson, and their browser remembers it."</p>
+            <CopyField text=html label="The HTML for your page" rows=13/>
             <p hidden=move || is_inline.get()>
                 "A page can load the file only from a web server. To try it on your computer, run "
                 <code>"python3 -m http.server"</code>" in its folder, and open "<code>"localhost:8000"</code>". Or:"
