@@ -34,7 +34,11 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
             assert!(!picture.contains(modern), "{file}: {modern}");
         }
         if file.starts_with("lesson-") {
-            assert!(model.stage.tapes.iter().any(|tape| !tape.cells.is_empty()), "{file}");
+            // In a folded cluster, a stream is a line with marks.
+            let shows_messages = model.stage.tapes.iter().any(|tape| {
+                !tape.cells.is_empty() || tape.line.iter().any(|line| !line.marks.is_empty())
+            });
+            assert!(shows_messages, "{file}");
         }
     }
 }
