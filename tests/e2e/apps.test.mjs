@@ -81,7 +81,7 @@ journey("a worker at work is seen, and what it held when it was killed", async (
 
 journey("another scene is one choice away", async (page) => {
   await page.getByTestId("scenes").selectOption("three-retentions");
-  await page.waitForURL(/\?scene=three-retentions$/);
+  await page.waitForURL(/scene-three-retentions\.html$/);
   await started(page);
   for (const stream of ["LIMITS", "INTEREST", "WORK"]) {
     await page.getByRole("button", { name: new RegExp(`^stream ${stream},`) }).waitFor();

@@ -174,7 +174,7 @@ async function assertTold(page, pattern) {
 journey("a newcomer watches a bucket, loses an update, stores an object and kills a worker", async (page) => {
   await page.getByRole("link", { name: "Windtunnel" }).click();
   await page.getByRole("link", { name: "Open the sandbox" }).click();
-  await page.waitForURL(/scene=/);
+  await page.waitForURL(/scene-one-order\.html/);
   await started(page);
   const press = (name) => button(inspector(page), name).click();
 

@@ -136,7 +136,7 @@ test("a lesson is taken from beginning to end with the keyboard alone", async ()
   assert.match(await page.getByTestId("code").innerText(), /await js\.stream_info\("ORDERS"\)/);
   assert.deepEqual(await accessibilityFindings(page), []);
   await end(page).press("Enter");
-  await page.waitForURL(/lesson=2-work-queue/);
+  await page.waitForURL(/lesson-2-work-queue/);
   await started(page);
   await page.locator("a.brand").click();
   await page.locator(".card.done", { hasText: "done" }).waitFor();
@@ -268,7 +268,7 @@ test("a lesson is the same after a reload", async () => {
   // The browser's way back from the next lesson leads to the end of this one.
   const last = await seen();
   await end(page).click();
-  await page.waitForURL(/lesson=3-/);
+  await page.waitForURL(/lesson-3-/);
   await started(page);
   await page.goBack();
   await started(page);

@@ -66,6 +66,8 @@ test("lessons and scenes are a key away, and the name leads back", async () => {
   await page.locator("a.brand").click();
   await page.locator(".card").nth(LESSONS.length).waitFor();
   await page.getByRole("link", { name: /^A work queue/ }).click();
+  await page.waitForURL(/scene-work-queue/);
+  await started(page);
   await page.locator(".tape", { hasText: "TASKS" }).waitFor();
   assert.match(page.url(), /\/scene-work-queue\.html$/);
   await page.goBack();

@@ -86,7 +86,7 @@ export function assertClean(problems) {
 /** Waits until the engine has started in this page or frame; fails with the banner's text if it could not. */
 export async function started(frame) {
   await frame.waitForFunction(
-    () => "started" in document.documentElement.dataset || !document.getElementById("panic").hidden,
+    () => "started" in document.documentElement.dataset || document.querySelector("#panic:not([hidden])"),
   );
   const banner = frame.locator("#panic");
   if (await banner.isVisible()) assert.fail(`the page did not start: ${await banner.textContent()}`);
