@@ -170,7 +170,7 @@
     const answers = (mode) => fetch(address(engine.content), { ...probe, mode }).then(Boolean, () => false);
     const [withCors, without] = await Promise.all([answers("cors"), answers("no-cors")]);
     // A violation of the policy is reported after the request has failed.
-    await nextFrame();
+    if (!isRefused) await new Promise((resolve) => setTimeout(resolve, 1000));
     if (isRefused) {
       return new Obstacle("The host's content security policy blocks it. Add 'self' to its connect-src.");
     }
