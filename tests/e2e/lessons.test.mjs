@@ -62,7 +62,8 @@ async function tabTo(page, matches, what) {
 async function asked(page) {
   const found = await page.waitForFunction(() => {
     if (document.querySelector('[data-testid="playback"][data-busy]')) return false;
-    if (document.querySelector('[data-testid="next-lesson"]')) return "end";
+    // An embed leads to no next lesson.
+    if (document.querySelector('[data-testid="next-lesson"], .embed .ending')) return "end";
     if (document.querySelector(".ask.open")) return "answer";
     if (document.querySelector(".goal.open")) return "deed";
     const next = document.querySelector('[data-testid="lesson-next"]');
@@ -362,7 +363,8 @@ test("what is to be done is in view, on every screen", async () => {
       await target.click();
       await readsOn(page, before);
     }
-    assert.ok(await end(page).isVisible(), `${at}: the end`);
+    const last = query.includes("embed") ? page.locator(".ending") : end(page);
+    assert.ok(await last.isVisible(), `${at}: the end`);
     const { width, height } = await page.locator("#stage").boundingBox();
     assert.ok(height >= 200 && width >= 350, `${at}: the stage has ${width}x${height}`);
     assertClean(problems);
