@@ -5,14 +5,14 @@ use crate::lesson::index::DEMOS;
 use crate::lesson::link::{Link, SceneRef};
 use crate::lesson::{page, third_party};
 
-/// What an embed shows.
+/// The content of an embed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Subject {
     /// A published lesson or demonstration, by its file.
     Lesson(String),
     /// A scene, by its name.
     Scene(String),
-    /// What a fragment holds, on the page whose picture suits it.
+    /// The content of a URL fragment, on the page whose picture suits it.
     Linked {
         /// The page.
         page: String,
@@ -78,7 +78,7 @@ impl Subject {
 /// An embed with its options.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Embed {
-    /// What it shows.
+    /// Its content.
     pub subject: Subject,
     /// Its name, for screen readers.
     pub title: String,

@@ -40,7 +40,7 @@ fn away_from(entity: &Entity, picture: &Stage) -> Option<Place> {
 /// The inspector while something is selected, and the form while one is open.
 #[component]
 pub(crate) fn SidePanel(
-    /// What stands above them.
+    /// The content above them.
     children: Children,
 ) -> impl IntoView {
     let screen = expect_context::<Screen>();

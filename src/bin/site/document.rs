@@ -15,7 +15,7 @@ pub(crate) const START: &str = "index.html";
 pub(crate) struct Page {
     /// The name of its file.
     pub(crate) file: String,
-    /// What the engine opens on it, as an option of an address: `scene=NAME` or `lesson=NAME`.
+    /// The scene or lesson that it opens, as a query option: `scene=NAME` or `lesson=NAME`.
     pub(crate) opens: Option<String>,
     /// Its title, for tabs and search results.
     pub(crate) title: String,
@@ -23,7 +23,7 @@ pub(crate) struct Page {
     pub(crate) description: String,
     /// The moment that its picture shows, if it has one.
     pub(crate) picture: Option<ViewModel>,
-    /// What is shown until the engine runs.
+    /// The static content, shown until the engine runs.
     pub(crate) body: Markup,
 }
 

@@ -245,7 +245,7 @@ fn scroll_to(column: &web_sys::HtmlElement, first: &web_sys::Element, last: &web
     }
 }
 
-/// What lies below the edge of the column.
+/// The content below the edge of the column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Below {
     /// Words of the open question or task. The button that leads there repeats them.

@@ -1,4 +1,4 @@
-//! What a learner must know about a lesson that is not ours: that it is not, and whether it is wrong.
+//! The notice that marks a third-party lesson, and warns of its errors.
 
 use leptos::prelude::*;
 

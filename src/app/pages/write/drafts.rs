@@ -21,7 +21,7 @@ pub(super) struct DraftStore {
     pub(super) text: Memo<String>,
     drafts: Signal<Drafts>,
     store: WriteSignal<Drafts>,
-    /// What happened to the last file.
+    /// The outcome for the last file.
     note: RwSignal<String>,
 }
 
