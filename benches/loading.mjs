@@ -78,6 +78,8 @@ async function tenEmbeds(what, path) {
   await page.goto(host.origin + path);
   console.log(`| ${what}, untouched | | | ${traffic()} |`);
   for (const frame of page.mainFrame().childFrames().slice(0, 2)) {
+    // A sandboxed frame cannot scroll the page around it.
+    await (await frame.frameElement()).scrollIntoViewIfNeeded();
     await frame.locator("#start").click();
     await until(frame, () => globalThis.startedAt);
   }
