@@ -62,11 +62,12 @@ fn header() -> Markup {
                 span { "Windtunnel" }
             }
             span .spacer {}
-            nav .start__nav aria-label="On this page" {
+            nav .start__nav aria-label="Main" {
                 a .btn.ghost href="#lessons" { "Lessons" }
                 a .btn.ghost href="#scenes" { "Scenes" }
                 a .btn.ghost href="#talks" { "Demonstrations" }
                 a .btn.ghost href="#embed" { "Embed" }
+                a .btn.ghost href="./?write" { "Write a lesson" }
             }
             button type="button" #simplified-button .btn.ghost aria-haspopup="dialog" { "What is simplified" }
             span #theme-place {
