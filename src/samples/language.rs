@@ -160,8 +160,7 @@ impl Language {
                  async_nats::jetstream AckKind consumer=consumer:: kv=kv:: object_store=object_store:: \
                  stream=stream::\n\
                  async_nats::jetstream::consumer PullConsumer pull=pull::\n\
-                 futures_util StreamExt=.next() TryStreamExt=.try_next()\n\
-                 tokio::io AsyncReadExt=.read_to_end("
+                 futures_util StreamExt=.next() TryStreamExt=.try_next()"
             }
             Self::Cli => "",
         }

@@ -104,8 +104,9 @@ pub(in crate::samples) static GET: Call = Call {
              fmt.Println(len(data))",
         javascript: "const data = await obj.getBlob($name);\n\
                      console.log(data?.length);",
+        // Not `read_to_end`: in a debug build, it panics at a wrong digest.
         rust: "let mut data = Vec::new();\n\
-               obj.get($name).await?.read_to_end(&mut data).await?;\n\
+               tokio::io::copy(&mut obj.get($name).await?, &mut data).await?;\n\
                println!(\"{}\", data.len());",
         cli: "nats object get $bucket $name",
     },

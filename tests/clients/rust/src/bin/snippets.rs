@@ -27,16 +27,10 @@ async fn main() -> Result<(), async_nats::Error> {
             (*url).clone_into(&mut own);
         }
         let limit = Duration::from_millis(limit.parse()?);
-        // As a task, so that a panic in the client ends only this program.
-        let mut program = tokio::spawn(shown::run(number.parse()?));
-        match tokio::time::timeout(limit, &mut program).await {
-            Ok(Ok(Ok(()))) => println!("@ ok"),
-            Ok(Ok(Err(error))) => println!("@ {}", format!("{error:?}").replace('\n', " ")),
-            Ok(Err(panic)) => println!("@ {panic}"),
-            Err(_) => {
-                program.abort();
-                println!("@ runs");
-            }
+        match tokio::time::timeout(limit, shown::run(number.parse()?)).await {
+            Ok(Ok(())) => println!("@ ok"),
+            Ok(Err(error)) => println!("@ {}", format!("{error:?}").replace('\n', " ")),
+            Err(_) => println!("@ runs"),
         }
     }
     Ok(())
