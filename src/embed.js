@@ -26,15 +26,27 @@
   };
   const prefersDark = matchMedia("(prefers-color-scheme: dark)");
 
+  /** Returns an element and all those around it, also beyond shadow roots. */
+  const lineage = (element) =>
+    element ? [element, ...lineage(element.parentElement ?? element.parentNode?.host)] : [];
+
   /** Returns the theme of the page around an element: by its switch, its color-scheme, or the system's. */
   function themeAround(element) {
-    const switched = element.closest(`${SWITCHES.dark}, ${SWITCHES.light}`);
+    const switched = lineage(element).find((one) => one.matches(`${SWITCHES.dark}, ${SWITCHES.light}`));
     if (switched) return switched.matches(SWITCHES.dark) ? "dark" : "light";
     const declared = getComputedStyle(element).colorScheme.replace("normal", "")
       || (document.querySelector("meta[name=color-scheme]")?.content ?? "");
     const schemes = ["dark", "light"].filter((scheme) => declared.includes(scheme));
     if (schemes.length === 1) return schemes[0];
     return prefersDark.matches ? "dark" : "light";
+  }
+
+  /** Returns a name that tells an element from all others in this tab, and is the same after a reload. */
+  function nameOf(element) {
+    // Some sites have their page's path in the fragment.
+    const route = /^#!?\/[^?#]*/.exec(location.hash)?.[0] ?? "";
+    const place = [...element.getRootNode().querySelectorAll("wind-tunnel")].indexOf(element);
+    return `${location.pathname}${location.search}${route} ${element.id || place}`;
   }
 
   /** Returns the text of a lesson on the host's site, or throws what its author should do. */
@@ -63,9 +75,11 @@
     #frame;
     /** The message that opens the lesson of `src`, once it is fetched. */
     #lesson;
-    /** True once the frame listens, and once it has all it needs for the host's messages. */
+    /** True once the frame listens, once it has all it needs for the host's messages, and once it runs. */
     #isHeard = false;
     #isReady = false;
+    #isRunning = false;
+    /** The messages that the engine has not had. After "Try again", the frame needs them once more. */
     #outbox = [];
     /** The calls of getState that wait for their reply, by id. */
     #asked = new Map();
@@ -84,9 +98,7 @@
       const { signal } = this.#connection;
       addEventListener("message", (event) => this.#receive(event), { signal });
       prefersDark.addEventListener("change", () => this.#sendTheme(), { signal });
-      for (let around = this; around; around = around.parentElement) {
-        this.#switches.observe(around, { attributes: true });
-      }
+      for (const around of lineage(this)) this.#switches.observe(around, { attributes: true });
       this.#render();
     }
 
@@ -123,9 +135,8 @@
       const frame = (this.#frame = document.createElement("iframe"));
       this.#theme = this.#wantedTheme();
       // The frame keeps its step under this name.
-      const place = [...document.querySelectorAll("wind-tunnel")].indexOf(this);
       const src = this.getAttribute("src");
-      frame.name = `${location.pathname}${location.search} ${this.id || place} ${src ?? ""}`;
+      frame.name = `${nameOf(this)} ${src ?? ""}`;
       frame.title = this.#title();
       frame.loading = this.#outbox.length > 0 ? "eager" : "lazy";
       frame.allow = "fullscreen; clipboard-write";
@@ -154,7 +165,7 @@
       this.#asked.clear();
       this.#outbox = [];
       this.#frame = this.#lesson = undefined;
-      this.#isHeard = this.#isReady = false;
+      this.#isHeard = this.#isReady = this.#isRunning = false;
       this.shadowRoot.replaceChildren();
     }
 
@@ -181,7 +192,8 @@
       for (const option of ["panels", "start", "present"]) {
         if (this.hasAttribute(option)) url.searchParams.set(option, this.getAttribute(option));
       }
-      if (link) url.hash = link.includes("#") ? link.split("#")[1] : `s=${link.split(/[?&]s=/).at(-1)}`;
+      if (link?.includes("#")) url.hash = link.split("#")[1];
+      else if (link && (!linked || /[?&]s=/.test(link))) url.hash = `s=${link.split(/[?&]s=/).at(-1)}`;
       return url;
     }
 
@@ -208,9 +220,11 @@
     }
 
     #send(message) {
-      if (this.#isReady) return this.#post(message);
-      this.#outbox.push(message);
-      if (this.#frame) this.#frame.loading = "eager";
+      // An element that shows an error has nobody to tell.
+      if (this.#connection && !this.#frame) return;
+      if (this.#isReady) this.#post(message);
+      else if (this.#frame) this.#frame.loading = "eager";
+      if (!this.#isReady || !this.#isRunning) this.#outbox.push(message);
     }
 
     /** Posts to any origin, because in a sandboxed page the frame has none. It never leaves our site. */
@@ -223,13 +237,18 @@
       if (!this.#isHeard || (this.hasAttribute("src") && !this.#lesson)) return;
       this.#isReady = true;
       if (this.#lesson) this.#post(this.#lesson);
-      for (const message of this.#outbox.splice(0)) this.#post(message);
+      for (const message of this.#outbox) this.#post(message);
+      if (this.#isRunning) this.#outbox = [];
     }
 
     #receive({ source, data: message }) {
       if (!source || source !== this.#frame?.contentWindow || message?.windtunnel !== 1) return;
       if (message.type === "height") return this.#setHeight(message.height);
-      if (message.type === "error" && message.id === "src") return this.#fail(message.message);
+      // If the engine cannot start, the frame keeps its picture and says why.
+      const isRefused = message.type === "error" && message.id === "src" && this.#isRunning;
+      if (isRefused) return this.#fail(message.message);
+      if (message.type === "ready") this.#isRunning = message.started;
+      if (this.#isRunning && this.#isReady) this.#outbox = [];
       if (message.type === "ready" && !message.started) {
         this.#isHeard = true;
         // After a reload, the frame has the theme in its address again.

@@ -1,7 +1,7 @@
 // The frame's end of the protocol with the page around it (docs/embedding.md). It listens from the first
 // moment, checks the form of each message, answers what a still can answer, and keeps the rest for the
 // engine, which takes them one at a time (src/app/browser/host.rs). src/view/host has their meaning.
-// A classic script, because a sandboxed frame runs no module from a host without CORS headers.
+// A deferred classic script, because a sandboxed frame runs no module from a host without CORS headers.
 
 (() => {
   const VERSION = 1;
@@ -86,61 +86,53 @@
     if (message.markdown === undefined || "opens" in root.dataset) return false;
     waiting.push(message);
     const value = (key) => new RegExp(`^${key}:[ \\t]*(.+)`, "m").exec(message.markdown)?.[1].slice(0, 200);
-    whenParsed(() => {
-      const heading = document.querySelector("#still h1");
-      if (heading) heading.textContent = value("title") ?? heading.textContent;
-      const summary = document.createElement("p");
-      summary.className = "still__summary";
-      summary.textContent = `${value("summary") ?? ""}\nA third-party lesson, played by Windtunnel.`;
-      document.querySelector(".still__summary")?.remove();
-      document.querySelector("#still .still__picture")?.append(summary);
-    });
+    const heading = document.querySelector("#still h1");
+    if (heading) heading.textContent = value("title") ?? heading.textContent;
+    const summary = document.createElement("p");
+    summary.className = "still__summary";
+    summary.textContent = `${value("summary") ?? ""}\nA third-party lesson, played by Windtunnel.`;
+    document.querySelector(".still__summary")?.remove();
+    document.querySelector("#still .still__picture")?.append(summary);
     return true;
   }
 
   function load() {
     engine = "loading";
-    whenParsed(() => dispatchEvent(new Event("windtunnel:load")));
+    dispatchEvent(new Event("windtunnel:load"));
   }
 
   function fail({ detail }) {
-    engine = "failed";
-    failure = `Windtunnel could not start. ${detail ?? ""}`.trim();
-    // They stay in the queue, because the reader may try again.
-    for (const message of waiting.length > 0 ? waiting : [{}]) refuse(message, failure);
+    const why = `Windtunnel could not start. ${detail ?? ""}`.trim();
+    // A stalled download may still end, so the messages go on waiting.
+    if (!("failed" in root.dataset)) return refuse({}, why);
+    [engine, failure] = ["failed", why];
+    for (const message of waiting.length > 0 ? waiting.splice(0) : [{}]) refuse(message, why);
   }
 
-  function whenParsed(act) {
-    if (document.readyState === "loading") addEventListener("DOMContentLoaded", act);
-    else act();
-  }
-
-  // An embed keeps its step for as long as the tab lives. Its name tells it from others, or else its place.
-  const place = Array.from({ length: parent.length }, (_, n) => parent[n]).indexOf(window);
+  // An embed with a name keeps its step for as long as the tab lives. One without cannot tell a reload from
+  // its twin on another page, so it keeps the step in its own entry of the history, for Back and Forward.
   const options = new URLSearchParams(location.search);
   const isEmbed = (options.get("embed") ?? "0") !== "0";
   for (const option of ["theme", "start"]) options.delete(option);
-  const key = `windtunnel.embed ${window.name || place} ${location.pathname}?${options}${location.hash}`;
+  const key = `windtunnel.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
+  const store = window.name
+    ? { read: () => sessionStorage.getItem(key), write: (state) => sessionStorage.setItem(key, state) }
+    : { read: () => history.state?.[key], write: (state) => history.replaceState({ [key]: state }, "") };
 
-  /** Returns the storage of this embed; none in a sandboxed frame, or if it cannot be told from others. */
-  function storage() {
+  /** Reads or writes the store, if there is one to use. */
+  function withStore(use) {
     try {
-      return isEmbed && (window.name || place >= 0) ? sessionStorage : undefined;
+      return isEmbed ? use() : undefined;
     } catch {
+      // The storage is full, or the frame is sandboxed and has none.
       return undefined;
     }
   }
 
-  function keep(state) {
-    try {
-      storage()?.setItem(key, state);
-    } catch {
-      // The storage is full, so a reload begins anew.
-    }
-  }
+  const keep = (state) => withStore(() => store.write(state));
 
-  /** The state from before a reload, until it is restored or replaced. */
-  let kept = storage()?.getItem(key) ?? "";
+  /** The state from an earlier visit, until it is restored or replaced. */
+  let kept = withStore(store.read) ?? "";
   /** True if the engine has not yet tried that state on what it shows. */
   let isUntried = true;
 
@@ -212,8 +204,6 @@
   addEventListener("message", receive);
   addEventListener("windtunnel:failed", fail);
   narrow.addEventListener("change", sendHeight);
-  whenParsed(() => {
-    send({ type: "ready", started: false });
-    sendHeight();
-  });
+  send({ type: "ready", started: false });
+  sendHeight();
 })();

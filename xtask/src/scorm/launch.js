@@ -86,6 +86,7 @@ const HANDLERS = {
     send({ type: "setState", state: "" });
     if (frame.dataset.markdown) send({ type: "open", markdown: frame.dataset.markdown, id: "open" });
     if (place.state) send({ type: "setState", state: place.state, id: "resume" });
+    else if (place.step > 1) send({ type: "step", step: place.step });
     // Messages are handled in order, so the reply to this one comes when all above is done.
     send({ type: "getState", id: "resumed" });
   },
@@ -102,10 +103,12 @@ const HANDLERS = {
     }
   },
   completed({ score: { correct, of } }) {
+    // A learner who has kept only the step arrives without the answers that earned the score.
+    const earned = Number(read("cmi.core.score.raw")) || 0;
     const score = {
       "cmi.core.score.min": 0,
       "cmi.core.score.max": 100,
-      "cmi.core.score.raw": Math.round((100 * correct) / of),
+      "cmi.core.score.raw": Math.max(earned, Math.round((100 * correct) / of)),
     };
     save({ ...(of > 0 && score), "cmi.core.lesson_status": "completed", "cmi.core.exit": "" });
   },
