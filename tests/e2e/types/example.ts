@@ -1,0 +1,28 @@
+// A course page in TypeScript. It is only compiled, never run.
+
+import type { Report, Request } from "../../../src/embed.js";
+
+const lesson = document.createElement("wind-tunnel");
+lesson.open({ lesson: "3-a-worker-dies" });
+lesson.step(2);
+lesson.setTheme("dark");
+lesson.getState().then((state) => lesson.setState(state));
+
+lesson.addEventListener("windtunnel-step", ({ detail }) => {
+  document.title = `${detail.step.toFixed()} of ${detail.of.toFixed()}: ${detail.title.trim()}`;
+  // @ts-expect-error: only the end has a score.
+  detail.score;
+});
+// The events bubble.
+document.addEventListener("windtunnel-completed", ({ detail }) => detail.score.correct / detail.score.of);
+
+// @ts-expect-error: there is no such theme.
+lesson.setTheme("blue");
+
+addEventListener("message", ({ source, data }: MessageEvent<Report>) => {
+  if (data.type !== "ready" || data.started) return;
+  source?.postMessage({ windtunnel: 1, type: "step", step: 2, id: 1 } satisfies Request);
+});
+
+// @ts-expect-error: the state is missing.
+const incomplete: Request = { windtunnel: 1, type: "setState" };
