@@ -70,7 +70,7 @@ async function changed(png) {
 const host = await startHost();
 const browser = await launch();
 try {
-  const { page } = await newPage(browser, host.origin, { viewport: SIZE });
+  const { page } = await newPage(browser, host.origin, { viewport: SIZE, waits: false });
   const cutter = await browser.newPage();
   await page.goto(`${host.url}?scene=one-order&embed=1&start=auto&theme=dark`);
   await started(page);

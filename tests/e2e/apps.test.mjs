@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings, started } from "./support/browser.mjs";
-import { hopForward, inspector, openMenu, stageFor, undo } from "./support/page.mjs";
+import { hopForward, inspector, openMenu, pause, stageFor, undo } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 const still = { reducedMotion: "reduce" };
@@ -40,6 +40,7 @@ journey("an app is added, its knob is turned, it is killed and comes back", asyn
   await page.getByRole("button", { name: "Kill worker-1" }).waitFor();
   await page.getByRole("button", { name: "Switch off worker-1" }).click();
   await page.getByRole("button", { name: "Switch on worker-1" }).waitFor();
+  await pause(page);
   assert.deepEqual(await accessibilityFindings(page), []);
 }, still);
 

@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 import { accessibilityFindings, launch, newPage, started } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
 import { add, button, clock, drawn, enter, openTab, output, rest } from "./support/page.mjs";
+import { eventually } from "./support/wait.mjs";
 
 const LESSON = "3-a-worker-dies";
 const OWN_LESSON = `---
@@ -192,7 +193,7 @@ inCourse("an embed keeps to itself, and survives navigation", () => script('type
     await page.locator("#b").evaluate((embed) => embed.setAttribute("lesson", "2-work-queue"));
     await page.frameLocator("#b iframe").getByRole("heading", { name: /^Work queue/ }).waitFor();
     assert.equal(await page.evaluate(() => history.length), entries);
-  }, { expected: /^failed: .*ERR_ABORTED/ });
+  });
 
 inCourse("an author's own file plays, and a wrong name says what to do", () => `${script()}
   <wind-tunnel id="gone" src="gone.md"></wind-tunnel><wind-tunnel id="page" src="course.html"></wind-tunnel>
@@ -208,7 +209,7 @@ async (page) => {
   await page.reload();
   await start(page, "mine");
   assert.deepEqual((await hear(page, { type: "completed" }, "fired")).score, score);
-}, { expected: /404|ERR_ABORTED/ });
+}, { expected: /404/ });
 
 inCourse("a plain frame hears its parent, and refuses what is malformed",
   () => iframe(`lesson-${LESSON}.html?embed=1`) + iframe("embed.html?embed=1"), async (page) => {
@@ -255,7 +256,6 @@ inCourse("a plain frame hears its parent, and refuses what is malformed",
     await enter(frame, "nats pub -J orders.new a");
     const link = frame.getByRole("link", { name: "Open in the sandbox" });
     await link.focus();
-    await drawn(frame);
     const [address, moment] = [await link.getAttribute("href"), await getState(page)];
     await post(page, { type: "open", scene: "two-regions" });
     await shows(/regions/i);
@@ -268,6 +268,48 @@ inCourse("a plain frame hears its parent, and refuses what is malformed",
     assert.equal(await page.evaluate(() => history.length), entries);
     assert.deepEqual(await page.evaluate(() => heard.filter(({ type }) => type === "error")), []);
   }, { expected: /404/ });
+
+const PLAIN = `lesson-${LESSON}.html?embed=1`;
+
+inCourse("frames on two pages keep their steps apart, and a named one over a reload",
+  () => iframe(PLAIN) + iframe(PLAIN, 'name="week-2"'), async (page) => {
+    const open = async (go) => {
+      await go();
+      for (const _ of ["unnamed", "named"]) await hear(page, { type: "ready", started: false });
+    };
+    /** Sends a message to a frame, and returns its state after that. */
+    const stateOf = async (nth, message = { type: "pause" }) => {
+      await page.evaluate(([nth, messages]) => {
+        for (const message of messages) frames[nth].postMessage({ windtunnel: 1, ...message }, "*");
+      }, [nth, [message, { type: "getState", id: "state" }]]);
+      return (await hear(page, { type: "state", id: "state" })).state;
+    };
+    for (const [nth, step] of [[0, 2], [1, 3]]) {
+      await page.locator("iframe").nth(nth).scrollIntoViewIfNeeded();
+      await stateOf(nth, { type: "step", step });
+      await hear(page, { type: "step", step });
+    }
+    const areKept = async () => [Boolean(await stateOf(0)), Boolean(await stateOf(1))];
+    await open(() => page.goto(`${page.url()}?another`));
+    assert.equal(await stateOf(0), "");
+    await open(() => page.goBack());
+    assert.deepEqual(await areKept(), [true, true]);
+    await open(() => page.reload());
+    assert.deepEqual(await areKept(), [false, true]);
+  });
+
+inCourse("an element keeps its picture and its messages when the download fails",
+  () => `${script()}<wind-tunnel id="mine" src="mine.md"></wind-tunnel>`, async (page) => {
+    await page.route("**/*.wasm", (route) => route.abort());
+    const frame = await frameIn(page, "#mine iframe");
+    await page.locator("#mine").evaluate((embed) => embed.step(7));
+    assert.match((await hear(page, { type: "error", id: "src" }, "fired")).message, /could not start/);
+    await frame.getByRole("heading", { name: "My own lesson" }).waitFor();
+    await page.unroute("**/*.wasm");
+    await button(frame, "Try again").click();
+    await button(frame, "yes").waitFor();
+    await page.waitForFunction(() => fired.some(({ message }) => /steps? 1/.test(message)));
+  }, { expected: /ERR_FAILED|could not start/ });
 
 const SANDBOX = 'sandbox="allow-scripts"';
 
@@ -326,6 +368,5 @@ inCourse("a frame plays, pauses and steps, and stands still off the screen",
     await rest(frame);
     const state = await getState(page);
     await post(page, { type: "step" });
-    await rest(frame);
-    assert.notEqual(await getState(page), state);
+    await eventually(async () => assert.notEqual(await getState(page), state));
   }, { sameOrigin: true, reducedMotion: "no-preference" });

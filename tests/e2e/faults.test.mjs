@@ -39,14 +39,15 @@ journey("a server that comes back catches up", async (page) => {
   await select(page, '.server:has-text("n3") [data-stop]', "n3");
   await button(page, "Kill n3").click();
   await page.locator(".server.down").waitFor();
+  await rest(page);
   await button(inspector(page), "Close").click();
   await publishAndRest(page);
   await select(page, ".tape [data-stop]", "ORDERS");
   assert.match(await tab(page, "Messages"), /n3\s+down\s+1\s+1 behind/);
   await select(page, '.server:has-text("n3") [data-stop]', "n3");
   await button(page, "Restart n3").click();
-  await select(page, ".tape [data-stop]", "ORDERS");
   await rest(page);
+  await select(page, ".tape [data-stop]", "ORDERS");
   assert.match(await tab(page, "Messages"), /n3\s+follower\s+2\s+up to date/);
 }, still);
 
@@ -180,6 +181,7 @@ journey("how slow a disk is and how wrong a clock, chosen by keyboard alone", as
   assert.deepEqual(await accessibilityFindings(page), []);
   await page.keyboard.press("Enter");
   await wrong.getByText("disk 500 ms", { exact: true }).waitFor();
+  await rest(page);
   assert.match(await caption(page), /500 ms/);
   // In the inspector: the focus stays where another value was chosen, and the list stays open.
   await inspector(page).getByText("More faults").press("Enter");
@@ -299,6 +301,7 @@ journey("a whole region goes dark and comes back, from its name on the stage", a
   await inspector(page).getByText("More faults").press("Enter");
   await button(page, "Kill all servers").press("Enter");
   await page.locator(".server.down").nth(2).waitFor();
+  await rest(page);
   // By pointer: a click beside its parts selects nothing, one on its name selects it.
   await page.locator(".cluster__panel").click({ position: { x: 12, y: 60 } });
   assert.equal(await page.locator(".cluster.selected").count(), 0);

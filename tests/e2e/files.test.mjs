@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { accessibilityFindings } from "./support/browser.mjs";
 import { button, enter, inspector, openTab, output, stageFor, type } from "./support/page.mjs";
+import { appears } from "./support/wait.mjs";
 
 const journey = stageFor({ before, after });
 const options = { query: "?scene=object-store", reducedMotion: "reduce" };
@@ -55,13 +56,13 @@ journey("a chosen file is stored and had back, byte for byte", async (page) => {
     buffer: bytes,
   });
   const wanted = page.getByRole("button", { name: /^Download photo\.png/ });
-  await wanted.waitFor({ timeout: 60_000 });
+  await wanted.waitFor();
   const file = await download(page, () => wanted.click());
   assert.equal(file.name, "photo.png");
   assert.equal(digest(file.bytes), digest(bytes));
   // The console shows the digest that the client computed.
   await type(page, "object info assets photo.png");
-  await output(page).getByText(digest(bytes)).waitFor({ timeout: 30_000 });
+  await output(page).getByText(digest(bytes)).waitFor();
 }, options);
 
 journey("a dropped file goes the same way, and the console has it as well", async (page) => {
@@ -71,11 +72,11 @@ journey("a dropped file goes the same way, and the console has it as well", asyn
   const drop = page.getByTestId("drop");
   await drop.dispatchEvent("dragover", { dataTransfer: data });
   await drop.dispatchEvent("drop", { dataTransfer: data });
-  await page.getByRole("button", { name: /^Download notes\.bin/ }).first().waitFor({ timeout: 60_000 });
+  await page.getByRole("button", { name: /^Download notes\.bin/ }).first().waitFor();
   assert.match(await (await openTab(page, "Console")).innerText(), /object put assets notes\.bin/);
   await type(page, "object get assets notes.bin");
   const save = page.getByTestId("console-save");
-  await save.waitFor({ timeout: 60_000 });
+  await save.waitFor();
   const file = await download(page, () => save.click());
   assert.equal(digest(file.bytes), digest(bytes));
   assert.deepEqual(await accessibilityFindings(page), []);
@@ -111,7 +112,7 @@ journey("while a file is dragged the stage shows where it can be dropped, and ta
   await edge.waitFor({ state: "hidden" });
   // The store is selected now, and the keyboard's way to the same is there, with a name.
   const wanted = page.getByRole("button", { name: /^Download card\.bin/ });
-  await wanted.waitFor({ timeout: 60_000 });
+  await wanted.waitFor();
   await page.getByLabel("Choose a file for assets").waitFor({ state: "attached" });
   const file = await download(page, () => wanted.click());
   assert.equal(digest(file.bytes), digest(bytes));
@@ -120,7 +121,7 @@ journey("while a file is dragged the stage shows where it can be dropped, and ta
   await button(page, "OBJ_assets: show the object store").waitFor();
   const other = await dragged(page, "tape.bin", made(2_000, 6));
   await card.locator(".tape__row").dispatchEvent("drop", { dataTransfer: other });
-  await page.getByRole("button", { name: /^Download tape\.bin/ }).waitFor({ timeout: 60_000 });
+  await page.getByRole("button", { name: /^Download tape\.bin/ }).waitFor();
 }, options);
 
 journey("a sealed store takes no file, and says so", async (page) => {
@@ -163,7 +164,7 @@ journey("64 MiB go in and out in slices, with a bar that moves and a button that
   const choose = page.getByLabel("Choose a file for assets");
   await choose.setInputFiles(path);
   const wanted = page.getByRole("button", { name: /^Download windtunnel/ });
-  await wanted.waitFor({ timeout: 120_000 });
+  await wanted.waitFor();
   const file = await download(page, () => wanted.click());
   assert.equal(digest(file.bytes), digest(bytes));
   const { bars, portions, wire } = await page.evaluate(() => ({ bars, portions, wire }));
@@ -176,8 +177,7 @@ journey("64 MiB go in and out in slices, with a bar that moves and a button that
   assert.equal(portions.reduce((a, b) => a + b), size);
   assert.ok(Math.max(...portions) <= 2 * 1024 * 1024, `${Math.max(...portions)} bytes at once`);
   // What is being got can be given up.
-  await wanted.click();
-  await page.getByRole("button", { name: /^Cancel: (Downloading|Saving)/ }).click();
+  await appears(page, 'button[aria-label^="Cancel: Downloading"]', () => wanted.click(), { click: true });
   await page.getByTestId("upload").waitFor({ state: "detached" });
   await rm(path);
 }, options);
@@ -189,7 +189,7 @@ journey("a link holds a file by its name only, and says so", async (page) => {
     mimeType: "image/png",
     buffer: made(300_000, 1),
   });
-  await page.getByRole("button", { name: /^Download photo\.png/ }).waitFor({ timeout: 60_000 });
+  await page.getByRole("button", { name: /^Download photo\.png/ }).waitFor();
   await page.getByRole("button", { name: /share/i }).first().click();
   const link = await page.getByTestId("share-link").inputValue();
   assert.ok(link.length < 2_000, `${link.length} characters`);

@@ -7,6 +7,7 @@ import puppeteer from "puppeteer-core";
 import { assertClean } from "./support/browser.mjs";
 import { TEMPLATE, coursePage, example, learn, start } from "./support/course.mjs";
 import { startHost } from "./support/host.mjs";
+import { PATIENCE } from "./support/wait.mjs";
 
 const pages = { "/my-lesson.md": TEMPLATE, "/favicon.ico": "" };
 let site, course, browser;
@@ -19,13 +20,14 @@ before(async () => {
     executablePath: process.env.FIREFOX,
     extraPrefsFirefox: { "ui.prefersReducedMotion": 1 },
     defaultViewport: { width: 1280, height: 720 },
-    timeout: 120_000,
+    timeout: PATIENCE,
   });
 });
 after(() => Promise.all([browser?.close(), site?.stop(), course?.stop()]));
 
 async function visit(address, act) {
   const page = await browser.newPage();
+  page.setDefaultTimeout(PATIENCE);
   const problems = [];
   page.on("pageerror", (error) => problems.push(`uncaught: ${error.message}`));
   page.on("console", (line) => ["error", "warn"].includes(line.type()) && problems.push(line.text()));

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings } from "./support/browser.mjs";
-import { drawn, enter, hopForward, inspector, stageFor } from "./support/page.mjs";
+import { enter, hopForward, inspector, stageFor } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 const whole = { query: "?scene=whole-picture", reducedMotion: "reduce" };
@@ -63,9 +63,7 @@ journey("a choice stays when time passes and when the window changes", async (pa
   await fold(page, "us-east").click();
   await hopForward(page);
   await page.setViewportSize({ width: 820, height: 560 });
-  await drawn(page);
   await page.setViewportSize({ width: 390, height: 844 });
-  await drawn(page);
   assert.deepEqual(await expanded(page), ["true", "false", "false", "false"]);
   assert.deepEqual(await accessibilityFindings(page), []);
 }, whole);

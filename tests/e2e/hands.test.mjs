@@ -39,8 +39,8 @@ async function send(page) {
   await rest(page);
 }
 
-async function act(page, name) {
-  await press(page, name);
+async function act(page, name, place) {
+  await press(page, name, place);
   await rest(page);
 }
 
@@ -121,10 +121,8 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     const object = inspector(page).getByTestId("holdings").locator("li").first();
     await press(page, "Describe", object);
     await send(page);
-    for (const name of ["Show details", "Get"]) await press(page, name, object);
-    await rest(page);
-    await press(page, "List objects");
-    await rest(page);
+    for (const name of ["Show details", "Get"]) await act(page, name, object);
+    await act(page, "List objects");
     assert.match(await said(page), /model\.bin[\s\S]*512 KiB/);
   }, options);
 

@@ -5,10 +5,11 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings, started } from "./support/browser.mjs";
 import {
-  button, caption, cells, clock, closeMenu, details, drawn, enter, fault, hopBack, hopForward, inspector,
+  button, caption, cells, clock, closeMenu, details, enter, fault, hopBack, hopForward, inspector,
   more, openMenu, openTab, output, publish, publishAndFollow, publishAndRest, rest, select, stageFor, status,
   timeline, toBeginning, toEnd, type,
 } from "./support/page.mjs";
+import { appears, eventually } from "./support/wait.mjs";
 
 const journey = stageFor({ before, after });
 const still = { reducedMotion: "reduce" };
@@ -31,8 +32,7 @@ journey("shows a cluster of three, a stream with three copies and its applicatio
 });
 
 journey("an order is seen on its whole way", async (page) => {
-  await publish(page);
-  await page.locator(".packet").first().waitFor();
+  await appears(page, ".packet", () => publish(page));
   await page.locator(".cell.live").first().waitFor();
   await rest(page);
   assert.match(await caption(page), /checkout gets/);
@@ -179,8 +179,7 @@ journey("the keyboard alone is enough", async (page) => {
   await page.keyboard.press("m");
   assert.ok(await page.evaluate(() => !!document.activeElement.closest(".insp__actions")));
   await page.locator(".press__plate").first().focus();
-  await page.keyboard.press("Enter");
-  await page.locator(".packet").first().waitFor();
+  await appears(page, ".packet", () => page.keyboard.press("Enter"));
   await page.evaluate(() => document.activeElement.blur());
   await page.keyboard.press("End");
   await rest(page);
@@ -259,14 +258,14 @@ journey("embedded, it shows the stage, the caption and the playback bar, and res
   }
   assert.ok(await page.getByTestId("caption").isVisible());
   assert.ok(await button(page, "Play").isVisible());
-  await page.locator(".press").first().click();
-  await page.locator(".packet").first().waitFor();
+  await appears(page, ".packet", () => page.locator(".press").first().click());
   // The way out leads to this very moment.
   await rest(page);
   const out = page.getByRole("link", { name: "Open in the sandbox" });
   await out.focus();
   await out.and(page.locator('[href*="#s="]')).waitFor();
   const [opened] = await Promise.all([page.context().waitForEvent("page"), out.press("Enter")]);
+  await started(opened);
   await button(opened, "Share").waitFor();
   await rest(opened);
   assert.deepEqual([await clock(opened), await status(opened)], [await clock(page), await status(page)]);
@@ -274,9 +273,7 @@ journey("embedded, it shows the stage, the caption and the playback bar, and res
 
 journey("asks for no animation frame while it rests", async (page) => {
   await rest(page);
-  await page.waitForTimeout(300);
-  await drawn(page);
-  const asked = await page.evaluate(async () => {
+  const asked = () => page.evaluate(async () => {
     let count = 0;
     const original = window.requestAnimationFrame;
     window.requestAnimationFrame = (callback) => {
@@ -284,9 +281,11 @@ journey("asks for no animation frame while it rests", async (page) => {
       return original.call(window, callback);
     };
     await new Promise((resolve) => setTimeout(resolve, 600));
+    window.requestAnimationFrame = original;
     return count;
   });
-  assert.equal(asked, 0);
+  // The caption is still to be announced, which takes some frames.
+  await eventually(async () => assert.equal(await asked(), 0));
 });
 
 journey("with less motion wanted, an order is stored at once, or followed hop by hop", async (page) => {

@@ -82,8 +82,6 @@ journey("with the drawer open, the inspector shows data without scrolling, and c
 journey("on a phone, the inspector leaves the selection in sight", async (page) => {
   for (const thing of [stream("KV_config"), '[aria-label^="server n1,"]', '[aria-label^="app api,"]']) {
     await select(page, thing);
-    await drawn(page);
-    await drawn(page);
     const boxes = [await inspector(page).boundingBox(), await page.locator(thing).boundingBox()];
     assert.ok(!overlap(...boxes), thing);
   }
@@ -94,8 +92,6 @@ for (const [width, height] of SIZES.slice(1, 3)) {
     for (const name of ["server n1", "server n2", "server n3", "app api", "stream KV_config"]) {
       const thing = `.stage__svg [aria-label^="${name},"]`;
       await select(page, thing);
-      await drawn(page);
-      await drawn(page);
       const panel = await inspector(page).boundingBox();
       for (const part of [name.startsWith("stream") ? ".switch" : thing, ".press"]) {
         assert.ok(!overlap(panel, await page.locator(part).first().boundingBox()), `${name}: ${part}`);
@@ -113,7 +109,6 @@ journey("the stage makes room for the inspector with the first action, not befor
   await rest(page);
   assert.ok(!overlap(await stage.boundingBox(), await inspector(page).boundingBox()));
   await button(inspector(page), "Close").click();
-  await drawn(page);
   assert.deepEqual(await stage.boundingBox(), whole);
 }, at(1280, 720));
 
@@ -239,13 +234,13 @@ journey("a refused setting is explained below its field, and Faults can lose an 
 
 journey("an answer given with Enter leaves the focus in the lesson's text", async (page) => {
   const choice = page.locator(".ask.open .choice").first();
+  await rest(page);
   for (let n = 0; n < 10 && (await choice.count()) === 0; n += 1) {
     await page.getByTestId("lesson-next").click();
     await rest(page);
   }
   await choice.press("Enter");
   await rest(page);
-  await drawn(page);
   assert.ok(await page.evaluate(() => document.activeElement.closest(".column") !== null));
 }, { query: "?lesson=1-everything-is-a-stream", ...at(1280, 720) });
 
@@ -255,9 +250,8 @@ journey("the screen stays filled from one demonstration to the next", async (pag
   const first = await title();
   for (let n = 0; n < 40 && [first, "Lesson"].includes(await title()); n += 1) {
     await page.keyboard.press("PageDown");
-    await drawn(page);
     await rest(page);
   }
   assert.notEqual(await title(), first);
-  assert.ok(await page.evaluate(() => document.fullscreenElement !== null));
+  await page.waitForFunction(() => document.fullscreenElement);
 }, { query: "?lesson=demos/full-stream&present=1", ...at(1280, 720) });

@@ -141,6 +141,7 @@ test("a lesson is taken from beginning to end with the keyboard alone", async ()
   await started(page);
   await page.locator("a.brand").click();
   await page.locator(".card.done", { hasText: "done" }).waitFor();
+  await started(page);
   assert.equal(await page.locator(".card.done").count(), 1);
   await page.getByRole("button", { name: "Clear my progress" }).click();
   await page.locator(".card.done").waitFor({ state: "detached" });
@@ -241,6 +242,7 @@ test("each link opens its own moment, also in a tab with another one", async () 
   for (const [title, address] of [...shared, ...shared]) {
     await page.goto(address);
     await page.getByTestId("beat").getByRole("heading", { name: title, level: 2, exact: true }).waitFor();
+    await started(page);
   }
   assertClean(problems);
   await close();
@@ -304,8 +306,9 @@ test("the list of lessons opens one", async () => {
   assert.equal(await cards.count(), LESSONS.length);
   assert.deepEqual(await accessibilityFindings(page), []);
   await cards.nth(1).press("Enter");
+  await page.waitForURL(/\/lesson-2-work-queue\.html$/);
+  await started(page);
   await page.getByRole("heading", { name: LESSONS[1].title, exact: true }).waitFor();
-  assert.match(page.url(), /\/lesson-2-work-queue\.html$/);
   assertClean(problems);
   await close();
 });

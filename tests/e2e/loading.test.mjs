@@ -5,18 +5,14 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { DIST, startHost } from "./support/host.mjs";
-import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
+import { DIST } from "./support/host.mjs";
+import { accessibilityFindings, assertClean, started } from "./support/browser.mjs";
+import { PREFIX, ownSites } from "./support/site.mjs";
 
-const PREFIX = "/courses/windtunnel/";
 const LESSON = "lesson-3-a-worker-dies.html";
 const TITLE = "A worker dies before its ack";
 
-let browser;
-before(async () => {
-  browser = await launch();
-});
-after(() => browser?.close());
+const ownSite = ownSites({ before, after });
 
 /** Returns a promise `reached` that waits for a call of `open`. */
 function gate() {
@@ -34,9 +30,8 @@ const readAfter = (ending, hook) => async (file) => {
 async function visit(t, address, { frame, host: hostOptions, prepare, ...options } = {}) {
   const course = `<!doctype html><html lang="en"><title>A course</title><link rel="icon" href="data:,">
     <iframe title="Windtunnel" ${frame} style="border: 0" src="${PREFIX}${address}"></iframe></html>`;
-  const host = await startHost({ prefix: PREFIX, pages: { "/course.html": course }, ...hostOptions });
-  const { page, problems, close } = await newPage(browser, host.origin, options);
-  t.after(() => close().then(host.stop));
+  const pages = { "/course.html": course };
+  const { host, page, problems } = await ownSite(t, { pages, ...hostOptions }, options);
   await prepare?.(page);
   await page.goto(frame ? `${host.origin}/course.html` : host.url + address);
   const ours = frame ? await (await page.waitForSelector("iframe")).contentFrame() : page.mainFrame();

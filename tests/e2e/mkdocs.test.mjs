@@ -9,6 +9,7 @@ import { after, before, test } from "node:test";
 import { launch } from "./support/browser.mjs";
 import { TEMPLATE, atStep, example, folderWith, frameOf, learn, start, visit } from "./support/course.mjs";
 import { startHost } from "./support/host.mjs";
+import { eventually } from "./support/wait.mjs";
 
 const THEME = `
 theme:
@@ -72,7 +73,7 @@ test("lessons come and go with instant navigation, and follow the dark mode", ()
     frame = await goTo("Workers");
     await frame.getByRole("heading", { name: "A worker dies before its ack" }).waitFor();
     assert.equal(await frame.locator("html").getAttribute("data-theme"), "dark");
-    assert.equal(page.frames().length, 2, "the first lesson is gone");
+    await eventually(() => assert.equal(page.frames().length, 2, "the first lesson is gone"));
 
     await page.goBack();
     await arrive("Orders");

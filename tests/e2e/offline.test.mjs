@@ -7,25 +7,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { after, before, test } from "node:test";
-import { DIST, startHost } from "./support/host.mjs";
-import { assertClean, launch, newPage, started } from "./support/browser.mjs";
+import { DIST } from "./support/host.mjs";
+import { assertClean, started } from "./support/browser.mjs";
+import { ownSites } from "./support/site.mjs";
 
 const PICTURE = "stills/scene-one-order.png";
 const UNUSED = "stills/index.png";
 const LESSON = "lessons/3-a-worker-dies.md";
 
-let browser;
-before(async () => {
-  browser = await launch();
-});
-after(() => browser?.close());
+const ownSite = ownSites({ before, after });
 
 /** Visits the start page once, and waits until the site is kept. */
 async function firstVisit(t, read) {
-  const host = await startHost({ prefix: "/courses/windtunnel/", read });
   const options = { serviceWorkers: "allow", reducedMotion: "reduce" };
-  const { page, problems, close } = await newPage(browser, host.origin, options);
-  t.after(() => close().then(host.stop));
+  const { host, page, problems } = await ownSite(t, { read }, options);
   await page.goto(host.url);
   await page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
   return { host, page, problems };
@@ -111,9 +106,7 @@ test("the development server's page registers no service worker", async (t) => {
     const bytes = readFileSync(join(DIST, file));
     return file.endsWith(".html") ? Buffer.from(String(bytes).replace("{{__TRUNK_WS_BASE__}}", "/")) : bytes;
   };
-  const host = await startHost({ read });
-  const { page, close } = await newPage(browser, host.origin, { serviceWorkers: "allow" });
-  t.after(() => close().then(host.stop));
+  const { host, page } = await ownSite(t, { read, prefix: "/" }, { serviceWorkers: "allow" });
   await page.goto(host.url);
   await started(page);
   assert.deepEqual(await page.evaluate(() => navigator.serviceWorker.getRegistrations()), []);

@@ -7,6 +7,7 @@ import {
   button, cells, details, drawn, hopForward, inspector, openTab, publish, publishAndFollow, publishAndRest,
   rest, stageFor, stepUntil, toBeginning,
 } from "./support/page.mjs";
+import { appears } from "./support/wait.mjs";
 
 const journey = stageFor({ before, after });
 const still = { reducedMotion: "reduce" };
@@ -99,19 +100,14 @@ journey("a line that is pointed at stays where it is", async (page) => {
 }, still);
 
 journey("moves while it plays, and stands still when it is paused", async (page) => {
-  await publish(page);
   // Pauses in the very picture that has a packet, however slow the machine is.
-  await page.waitForFunction(() => {
-    if (!document.querySelector(".packet")) return false;
-    document.querySelector('[aria-label="Pause"]').click();
-    return true;
-  });
+  await appears(page, 'body:has(.packet) [aria-label="Pause"]', () => publish(page), { click: true });
   await rest(page);
   const places = () =>
     page.locator(".packet__shape").evaluateAll((all) => all.map((one) => one.getAttribute("transform")));
   const before = await places();
   assert.ok(before.length > 0);
-  await page.waitForTimeout(400);
+  for (let n = 0; n < 25; n += 1) await drawn(page);
   assert.deepEqual(await places(), before);
   await button(page, "Play").click();
   await page.locator(".cell.live").waitFor();

@@ -7,6 +7,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DIST, fileFor, startHost } from "./support/host.mjs";
 import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
+import { eventually } from "./support/wait.mjs";
 
 const FRAMED = "/course/framed.html";
 const SANDBOXED = "/course/sandboxed.html";
@@ -78,8 +79,8 @@ test("the policy is in force: an inline script does not run, a foreign request d
   });
   assert.equal(await page.evaluate(() => document.documentElement.dataset.breached), undefined);
   for (const directive of ["script-src", "connect-src"]) {
-    const noticed = problems.some((line) => line.startsWith(`error: CSP violation: ${directive}`));
-    assert.ok(noticed, `${directive} in:\n${problems.join("\n")}`);
+    const isIt = (line) => line.startsWith(`error: CSP violation: ${directive}`);
+    await eventually(() => assert.ok(problems.some(isIt), `${directive} in:\n${problems.join("\n")}`));
   }
   await close();
 });

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { accessibilityFindings, assertClean, started } from "./support/browser.mjs";
-import { drawn, opener, publish, rest } from "./support/page.mjs";
+import { button, drawn, opener, publish, rest } from "./support/page.mjs";
 
 const DEMOS = JSON.parse(readFileSync(new URL("../../demos/index.json", import.meta.url), "utf8"));
 /** The screens, with the least height of a label on the stage and of the caption, in pixels. */
@@ -70,7 +70,6 @@ for (const { width, height, label, caption } of SCREENS) {
       assert.ok(steps <= 12, `${stem}: ${steps} steps`);
       for (let press = 0; press < steps; press += 1) {
         await rest(page);
-        await drawn(page);
         const found = await sizes(page);
         const where = `${stem}, step ${press + 1}`;
         assert.ok(found.label >= label, `${where}: a label has ${found.label} px`);
@@ -177,20 +176,22 @@ test("a key for each panel shows it, covering neither caption nor bar, and hides
 test("one key or one button begins a talk anywhere, and ends it", async () => {
   const { page, problems, close } = await open("?scene=one-order");
   const presents = () => page.locator(".page.present").count();
-  await page.keyboard.press("p");
-  assert.equal(await presents(), 1);
+  /** Does something that fills the screen or leaves it, and waits until the browser has told the page. */
+  async function change(act, isFull) {
+    await act();
+    await page.waitForFunction((isFull) => Boolean(document.fullscreenElement) === isFull, isFull);
+    await drawn(page);
+    return presents();
+  }
+  const key = () => page.keyboard.press("p");
+  assert.equal(await change(key, true), 1);
   await page.reload();
   await started(page);
   assert.equal(await presents(), 1, "a reload does not end it");
-  await page.keyboard.press("p");
-  await page.waitForFunction(() => document.fullscreenElement);
-  assert.equal(await presents(), 1, "the first key only fills the screen again");
-  await page.keyboard.press("p");
-  assert.equal(await presents(), 0);
-  await page.getByRole("button", { name: "Present", exact: true }).click();
-  assert.equal(await presents(), 1);
-  await page.getByRole("button", { name: "Stop presenting" }).click();
-  assert.equal(await presents(), 0);
+  assert.equal(await change(key, true), 1, "the first key only fills the screen again");
+  assert.equal(await change(key, false), 0);
+  assert.equal(await change(() => button(page, "Present").click(), true), 1);
+  assert.equal(await change(() => button(page, /Stop presenting/).click(), false), 0);
   assertClean(problems);
   await close();
 });

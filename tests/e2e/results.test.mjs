@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before } from "node:test";
 import { accessibilityFindings } from "./support/browser.mjs";
-import { button, stageFor } from "./support/page.mjs";
+import { button, rest, stageFor } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 
@@ -13,6 +13,7 @@ async function toTheEnd(page) {
   await page.getByRole("tab", { name: "Results" }).click();
   await button(page, "Published: 0").waitFor();
   for (const count of ["Unanswered but stored: 1", "Stored twice: 1", "Published: 2", "Acknowledged: 2"]) {
+    await rest(page);
     await page.keyboard.press("PageDown");
     await button(page, count).waitFor();
   }

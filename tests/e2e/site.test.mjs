@@ -122,7 +122,9 @@ test("the saved stage looks like the live one, without the page's styles", async
     await slide.route("**/*", (route) => route.fulfill({ body, contentType: "image/svg+xml" }));
     await slide.goto(`${host.url}slide.svg`);
     const saved = await slide.evaluate(`(${paints})(document)`);
-    for (const shape in { ...live, ...saved }) assert.deepEqual(saved[shape], live[shape], `${scene}: ${shape}`);
+    for (const shape in { ...live, ...saved }) {
+      assert.deepEqual(saved[shape], live[shape], `${scene}: ${shape}`);
+    }
     await slide.close();
   }
   assertClean(problems);

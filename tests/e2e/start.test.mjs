@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 import { startHost } from "./support/host.mjs";
 import { assertClean, launch, newPage, started } from "./support/browser.mjs";
 import { caption } from "./support/page.mjs";
+import { appears } from "./support/wait.mjs";
 
 const FRAMED = "/course.html";
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
@@ -39,9 +40,8 @@ test("an order is published on the start page, and seen on its way", async () =>
     assert.ok(await page.locator(".stage__svg text", { hasText: name }).first().isVisible(), name);
   }
   assert.match(await caption(page), /at rest/);
-  await page.getByRole("button", { name: "Publish an order, and watch it" }).click();
-  await page.locator(".packet").first().waitFor();
-  await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
+  const publish = () => page.getByRole("button", { name: "Publish an order, and watch it" }).click();
+  await appears(page, 'body:has(.packet) #hero-play[aria-label="Pause"]', publish);
   await page.locator(".cell.live").waitFor();
   await page.getByRole("button", { name: "Publish an order, and watch it" }).waitFor();
   assert.equal(await page.locator(".cell.live").count(), 1);
@@ -51,6 +51,8 @@ test("an order is published on the start page, and seen on its way", async () =>
 
 test("lessons and scenes are a key away, and the name leads back", async () => {
   const { page, problems, close } = await open();
+  // Leaving a page whose engine is under way would make it report an error.
+  const arrive = (address) => page.waitForURL(address).then(() => started(page));
   await page.locator(".card").nth(LESSONS.length).waitFor();
   assert.equal(await page.locator("#lessons .card").count(), LESSONS.length);
   assert.equal(await page.locator("#scenes .card").count(), 7);
@@ -62,17 +64,20 @@ test("lessons and scenes are a key away, and the name leads back", async () => {
     await page.keyboard.press("Tab");
   }
   await page.keyboard.press("Enter");
+  await arrive(/lesson-2-work-queue/);
   await page.getByRole("heading", { name: LESSONS[1].title, exact: true }).waitFor();
   await page.locator("a.brand").click();
+  await arrive(/\/(index\.html)?(#.*)?$/);
   await page.locator(".card").nth(LESSONS.length).waitFor();
   await page.getByRole("link", { name: /^A work queue/ }).click();
-  await page.waitForURL(/scene-work-queue/);
-  await started(page);
+  await arrive(/scene-work-queue/);
   await page.locator(".tape", { hasText: "TASKS" }).waitFor();
   assert.match(page.url(), /\/scene-work-queue\.html$/);
   await page.goBack();
+  await started(page);
   await page.locator(".card").nth(LESSONS.length).waitFor();
   await page.getByRole("link", { name: "Open the sandbox" }).click();
+  await arrive(/scene-one-order/);
   await page.getByTestId("first-step").waitFor();
   assert.match(page.url(), /\/scene-one-order\.html$/);
   assert.equal(await page.locator("h1").last().textContent(), "One order, made visible");

@@ -43,6 +43,7 @@ test("two clicks compare a demonstration with R1; a key switches, and a reload k
   await page.keyboard.press("w");
   await shown(page, "original");
   await page.reload();
+  await started(page);
   await shown(page, "original");
   await button(page, "End comparison").click();
   await page.getByText("is about to publish an order").first().waitFor();
@@ -56,9 +57,14 @@ test("a wrong value says what would be right, and seeds can be stopped and opene
   await field.fill("soon");
   await field.press("Enter");
   await page.getByRole("alert").filter({ hasText: "such as 250 ms" }).waitFor();
-  await button(page, "Try 100 seeds").click();
-  await page.getByText(/An acknowledged message was lost in \d+ of \d+ runs/).waitFor();
-  await button(page, "Stop").click();
+  // In one go, because the last run may end between a look and a click.
+  const stopped = page.waitForFunction(() => {
+    if (!/An acknowledged message was lost in \d+ of \d+ runs/.test(document.body.innerText)) return false;
+    document.querySelector(".what-if-summary__work button").click();
+    return true;
+  });
+  await Promise.all([stopped, button(page, "Try 100 seeds").click()]);
+  await button(page, "Stop").waitFor({ state: "detached" });
   await button(page, "Show one").first().click();
   await shown(page, "with seed 43");
   assertClean(problems);

@@ -8,6 +8,7 @@ import { deflateRawSync } from "node:zlib";
 import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
 import { button } from "./support/page.mjs";
+import { eventually } from "./support/wait.mjs";
 
 const TEMPLATE = readFileSync(new URL("../../docs/lesson-template.md", import.meta.url), "utf8");
 /** The author's own pages and files, by path. */
@@ -156,17 +157,18 @@ journey("the tab Embed gives the HTML of what its preview shows", "?scene=work-q
   assert.match(await html(), /^<iframe src="http[^"]+\/scene-work-queue\.html\?embed=1" /);
   await preview(page).locator("#start").waitFor();
   await dialog.getByLabel("Show").selectOption({ label: "A worker dies before its ack" });
-  await preview(page).locator("#start").waitFor();
   await dialog.getByLabel("Theme").selectOption("Dark");
   for (const name of ["Results", "Sequence", "Console"]) {
-    await preview(page).locator("#start").waitFor();
     await dialog.getByRole("checkbox", { name }).uncheck();
   }
   await dialog.getByRole("combobox", { name: /^As/ }).selectOption("element");
   assert.match(await html(), /<wind-tunnel lesson="3-a-worker-dies" theme="dark" panels="wire,legend" /);
   assert.deepEqual(await accessibilityFindings(page), []);
 
+  const isChosen = (frame) => decodeURIComponent(frame.url()).includes("panels=wire,legend");
+  await eventually(() => assert.ok(page.frames().some(isChosen)));
   await button(preview(page), /^Start/).click();
+  await started(page.frames().find(isChosen));
   await heading(preview(page), "A worker takes a task").waitFor();
   assert.equal(await preview(page).locator("html").getAttribute("data-theme"), "dark");
   assert.deepEqual(await preview(page).getByRole("tab").allInnerTexts(), ["Wire", "Legend"]);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings } from "./support/browser.mjs";
-import { stageFor } from "./support/page.mjs";
+import { drawn, stageFor } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
 const still = { query: "?scene=one-order", reducedMotion: "reduce" };
@@ -16,7 +16,7 @@ const near = (a, b) => assert.ok(Math.abs(a - b) < 3, `${a} is not ${b}`);
 
 /** Returns the box of a part once the page has drawn. */
 async function box(page, name = /^server n2/) {
-  await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
+  await drawn(page);
   return part(page, name).evaluate((element) => element.getBoundingClientRect().toJSON());
 }
 

@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { createRequire } from "node:module";
 import { chromium } from "playwright-core";
+import { PATIENCE, drawn, waitAfterActions } from "./wait.mjs";
 
 const NAMES = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
 
@@ -47,9 +48,12 @@ export function hideServiceWorkers() {
  * request, violation of the content security policy, and request to another origin than `origin`.
  *
  * Without `serviceWorkers: "allow"` there is no service worker, which would copy the whole site each time.
+ * With `waits: false`, actions do not wait for the page to draw, which it cannot while its clock is stopped.
  */
-export async function newPage(browser, origin, options = {}) {
+export async function newPage(browser, origin, { waits = true, ...options } = {}) {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
+  context.setDefaultTimeout(PATIENCE);
+  if (waits && options.javaScriptEnabled !== false) context.on("page", waitAfterActions);
   if (options.serviceWorkers !== "allow") await context.addInitScript(hideServiceWorkers);
   await context.addInitScript(() => {
     addEventListener("securitypolicyviolation", (event) => {
@@ -64,7 +68,9 @@ export async function newPage(browser, origin, options = {}) {
   });
   page.on("pageerror", (error) => problems.push(`uncaught: ${error.message}`));
   page.on("requestfailed", (request) => {
-    problems.push(`failed: ${request.url()} ${request.failure()?.errorText}`);
+    const why = request.failure()?.errorText;
+    // The browser cancels what is still under way when a test leaves the page or removes a frame.
+    if (why !== "net::ERR_ABORTED") problems.push(`failed: ${request.url()} ${why}`);
   });
   page.on("response", (response) => {
     if (response.status() >= 400) problems.push(`${response.status()}: ${response.url()}`);
@@ -85,17 +91,22 @@ export function assertClean(problems) {
 
 /** Waits until the engine has started in this page or frame; fails with the banner's text if it could not. */
 export async function started(frame) {
-  await frame.waitForFunction(
-    () => "started" in document.documentElement.dataset || document.querySelector("#panic:not([hidden])"),
-  );
-  const banner = frame.locator("#panic");
-  if (await banner.isVisible()) assert.fail(`the page did not start: ${await banner.textContent()}`);
+  const outcome = await frame.waitForFunction(() => {
+    if (document.documentElement?.hasAttribute("data-started")) return {};
+    const banner = document.querySelector("#panic:not([hidden])")?.textContent;
+    // After that warning it goes on loading, and an overloaded machine can cause it.
+    return banner && !banner.includes("has stalled") && { banner };
+  });
+  const { banner } = await outcome.jsonValue();
+  assert.ok(!banner, `the page did not start: ${banner}`);
+  await drawn(frame);
 }
 
 const axeSource = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
 /** What axe-core objects to in this page, as lines of text; what it is not sure about is left out. */
 export async function accessibilityFindings(page) {
+  await drawn(page);
   await page.evaluate(axeSource);
   // In a sandboxed frame it would copy the style sheet into an inline one, which the policy forbids.
   const { violations } = await page.evaluate(() => globalThis.axe.run({ preload: origin !== "null" }));

@@ -6,6 +6,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { assertClean, newPage } from "./browser.mjs";
+import { drawn } from "./wait.mjs";
 
 const read = (file) => readFileSync(new URL(`../../../docs/${file}`, import.meta.url), "utf8");
 
@@ -85,6 +86,8 @@ export async function learn(frame, { choice = 1, until } = {}) {
       const parts = [".ending", ".ask.open", ".goal.open", '.way__next[aria-disabled="false"]'];
       return parts.find((part) => document.querySelector(part));
     });
+    // The text scrolls to what is new.
+    await drawn(frame);
     const [part, before] = [await found.jsonValue(), await text()];
     if (part === ".ending") return;
     if (part === ".ask.open") await (await frame.$$(".ask.open .choice"))[choice - 1].click();

@@ -3,6 +3,9 @@
 import { test } from "node:test";
 import { startHost } from "./host.mjs";
 import { assertClean, launch, newPage, started } from "./browser.mjs";
+import { drawn } from "./wait.mjs";
+
+export { drawn };
 
 /** Returns a function that opens pages, on one host and in one browser. Takes node's `before` and `after`. */
 export function opener({ before, after }) {
@@ -64,13 +67,10 @@ export async function seconds(page) {
   return Number(minutes) * 60 + Number(rest);
 }
 
-/** Waits until the page has drawn, and has done what it put off until then. */
-export const drawn = (page) =>
-  page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
-
 /** Waits until the page rests: nothing plays or runs. Running applications never rest: see `pause`. */
 export async function rest(page) {
   await page.locator('[data-testid="playback"]:not([data-busy])').waitFor({ state: "attached" });
+  await drawn(page);
 }
 
 /** Pauses if something plays, and rests. */
@@ -132,10 +132,7 @@ export async function playback(page, name) {
 export async function openTab(page, name) {
   const drawer = page.getByRole("region", { name: "Drawer" });
   const tab = drawer.getByRole("tab", { name, exact: true });
-  if ((await tab.getAttribute("aria-selected")) !== "true") {
-    await tab.click();
-    await drawn(page);
-  }
+  if ((await tab.getAttribute("aria-selected")) !== "true") await tab.click();
   return drawer.getByRole("tabpanel", { name, exact: true });
 }
 
