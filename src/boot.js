@@ -112,6 +112,8 @@
       byId("panic").hidden = true;
       expectProgress();
     }
+    // What is left is work for the processor, however slow that is.
+    clearTimeout(stallTimer);
   }
 
   async function download() {
@@ -140,13 +142,14 @@
       // The engine draws into the body, which a cached module could otherwise overtake.
       await parsed;
       await download();
-      expectProgress();
       await drawn();
       await fadeOut();
     } catch (error) {
       root.dataset.failed = "";
+      // Leaving the page cancels the download, too. Such a page is gone before it has the reason.
+      const reason = await explain(error);
       console.error("Windtunnel could not start:", error);
-      return showFailure(await explain(error));
+      return showFailure(reason);
     } finally {
       clearTimeout(stallTimer);
     }

@@ -169,6 +169,17 @@ for (const [what, reason, options, sandbox = ""] of [
   });
 }
 
+test("leaving a page while the engine loads is no failure", async (t) => {
+  let halfway = () => gate().reached;
+  const { page, problems } = await visit(t, "", { host: { halfway: () => halfway() } });
+  await page.waitForFunction(() => Math.abs(document.getElementById("loaded").position - 0.5) < 1e-6);
+  halfway = () => {};
+  await page.getByRole("link", { name: "Open the sandbox" }).click();
+  await page.waitForURL(/scene-one-order/);
+  await started(page);
+  assertClean(problems);
+});
+
 test("a download that breaks off can be tried again, and one that stalls may still end", async (t) => {
   const engine = gate();
   let halfway = fails;
