@@ -57,6 +57,7 @@ export type WindTunnelEventMap = {
  * - `theme`: `light` or `dark`. Without it, the frame follows the page.
  * - `panels`: `none`, or some of `results,sequence,wire,console,legend`.
  * - `start="auto"` loads the engine at once, and `present="1"` opens the mode for talks.
+ * - `tick` shows a tick below the lesson when it is completed, which the learner's browser remembers.
  * - `title`: the frame's name for screen readers.
  *
  * A `height` in your style sheet wins over its own. Its methods may be called before the frame has loaded.

@@ -8,13 +8,17 @@
   // A module has no current script, and a classic script may not mention import.meta.
   const SITE = document.currentScript?.src || /\bhttps?:\/\/.+?(?=:\d+:\d+)/.exec(new Error().stack)?.[0];
   /** The attributes that choose the frame's address. */
-  const CONTENT = ["lesson", "scene", "demo", "link", "src", "panels", "start", "present"];
+  const CONTENT = ["lesson", "scene", "demo", "link", "src", "panels", "start", "present", "tick"];
   /** The time that a loaded frame has to say that it is ours, in milliseconds. */
   const PATIENCE_MS = 3000;
   const STYLE = `
     :host { display: block; width: 100% }
     :host([hidden]), [hidden] { display: none }
-    iframe { width: 100%; height: 100%; border: 0; border-radius: inherit; vertical-align: top }
+    :host([tick]) { --tick: 2em }
+    iframe {
+      display: block; width: 100%; height: calc(100% - var(--tick, 0px)); border: 0; border-radius: inherit
+    }
+    [role=status] { line-height: var(--tick) }
     p { margin: 0; padding: 1em; border: 1px solid; white-space: pre-line; overflow-wrap: anywhere }`;
 
   /** The switches of MkDocs Material; Docusaurus and Sphinx themes; Bootstrap; mdBook and others. */
@@ -65,6 +69,15 @@
     throw error("It is a web page, not Markdown. If your site converts .md files, name it .txt.");
   }
 
+  /** Uses the page's local storage. A sandboxed page has none, and a full one throws. */
+  function withStorage(use) {
+    try {
+      return use(localStorage);
+    } catch {
+      return undefined;
+    }
+  }
+
   class WindTunnel extends HTMLElement {
     static observedAttributes = [...CONTENT, "theme", "title"];
 
@@ -73,6 +86,8 @@
     /** Ends all listening when the element leaves the page. */
     #connection;
     #frame;
+    /** The line for the tick, if the element has one. */
+    #tick;
     /** The message that opens the lesson of `src`, once it is fetched. */
     #lesson;
     /** True once the frame listens, once it has all it needs for the host's messages, and once it runs. */
@@ -149,6 +164,7 @@
       frame.addEventListener("load", () => setTimeout(check, PATIENCE_MS));
       this.#setHeight(520);
       this.shadowRoot.replaceChildren(frame);
+      if (this.hasAttribute("tick")) this.#addTick();
       if (src === null) return;
       fetchLesson(src).then(
         (markdown) => {
@@ -160,11 +176,30 @@
       );
     }
 
+    #addTick() {
+      this.#tick = document.createElement("div");
+      this.#tick.setAttribute("role", "status");
+      this.shadowRoot.append(this.#tick);
+      if (withStorage((storage) => storage.getItem(this.#tickKey()))) this.#showTick();
+    }
+
+    #showTick() {
+      this.#tick.textContent = "\u2713 Lesson completed";
+      withStorage((storage) => storage.setItem(this.#tickKey(), "yes"));
+    }
+
+    /** Returns the key of the tick. A lesson has the same one on all pages of a site. */
+    #tickKey() {
+      const src = this.getAttribute("src");
+      const lesson = this.getAttribute("lesson") ?? this.getAttribute("link");
+      return `windtunnel.completed ${src === null ? lesson : new URL(src, document.baseURI)}`;
+    }
+
     #clear(why) {
       for (const { reject } of this.#asked.values()) reject(new Error(why));
       this.#asked.clear();
       this.#outbox = [];
-      this.#frame = this.#lesson = undefined;
+      this.#frame = this.#lesson = this.#tick = undefined;
       this.#isHeard = this.#isReady = this.#isRunning = false;
       this.shadowRoot.replaceChildren();
     }
@@ -216,7 +251,7 @@
     }
 
     #setHeight(height) {
-      this.#size.replaceSync(`:host { height: ${Number(height)}px }`);
+      this.#size.replaceSync(`:host { height: calc(${Number(height)}px + var(--tick, 0px)) }`);
     }
 
     #send(message) {
@@ -247,6 +282,7 @@
       // If the engine cannot start, the frame keeps its picture and says why.
       const isRefused = message.type === "error" && message.id === "src" && this.#isRunning;
       if (isRefused) return this.#fail(message.message);
+      if (message.type === "completed" && this.#tick) this.#showTick();
       if (message.type === "ready") this.#isRunning = message.started;
       if (this.#isRunning && this.#isReady) this.#outbox = [];
       if (message.type === "ready" && !message.started) {

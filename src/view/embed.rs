@@ -5,6 +5,9 @@ use crate::lesson::index::DEMOS;
 use crate::lesson::link::{Link, SceneRef};
 use crate::lesson::{page, third_party};
 
+/// The attribute with which the element shows that its lesson was completed.
+const TICK: (&str, String) = ("tick", String::new());
+
 /// The content of an embed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Subject {
@@ -114,7 +117,9 @@ impl Embed {
 
     /// Returns it as the element, after the script that defines that.
     pub fn element(&self, site: &str) -> String {
-        let all = [self.subject.attribute()].into_iter().chain(self.options());
+        let subject = self.subject.attribute();
+        let tick = (subject.0 == "lesson").then_some(TICK);
+        let all = [subject].into_iter().chain(tick).chain(self.options());
         format!("{}{}", script(site), element(all.chain([("title", self.title.clone())])))
     }
 
@@ -138,25 +143,11 @@ pub enum Source<'a> {
 
 /// Returns the HTML for an author's own lesson, with a tick that appears when it is completed, and stays.
 pub fn own_lesson(source: Source<'_>, site: &str) -> String {
-    let script = script(site);
-    let element = element([match source {
+    let lesson = match source {
         Source::File(name) => ("src", name.to_owned()),
         Source::Text(text) => Subject::third_party(text).attribute(),
-    }]);
-    format!(
-        r#"{script}
-{element}
-<p id="done" hidden>&check; Lesson completed</p>
-<script type="module">
-  const done = document.getElementById("done");
-  const key = "completed " + location.pathname;
-  document.querySelector("wind-tunnel").addEventListener("windtunnel-completed", () => {{
-    done.hidden = false;
-    localStorage.setItem(key, "yes");
-  }});
-  done.hidden = !localStorage.getItem(key);
-</script>"#
-    )
+    };
+    format!("{}\n{}", script(site), element([lesson, TICK]))
 }
 
 fn script(site: &str) -> String {
@@ -171,7 +162,7 @@ fn element(all: impl IntoIterator<Item = (&'static str, String)>) -> String {
 fn attributes(all: impl IntoIterator<Item = (&'static str, String)>) -> String {
     let write = |(name, value): (&str, String)| {
         let value = value.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;");
-        format!(r#" {name}="{value}""#)
+        if value.is_empty() { format!(" {name}") } else { format!(r#" {name}="{value}""#) }
     };
     all.into_iter().map(write).collect()
 }

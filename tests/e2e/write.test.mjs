@@ -162,7 +162,7 @@ journey("the tab Embed gives the HTML of what its preview shows", "?scene=work-q
     await dialog.getByRole("checkbox", { name }).uncheck();
   }
   await dialog.getByRole("combobox", { name: /^As/ }).selectOption("element");
-  assert.match(await html(), /<wind-tunnel lesson="3-a-worker-dies" theme="dark" panels="wire,legend" /);
+  assert.match(await html(), /<wind-tunnel lesson="3-a-worker-dies" tick theme="dark" panels="wire,legend" /);
   assert.deepEqual(await accessibilityFindings(page), []);
 
   const isChosen = (frame) => decodeURIComponent(frame.url()).includes("panels=wire,legend");

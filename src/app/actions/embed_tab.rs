@@ -90,7 +90,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
                 "As"
                 <select on:change=move |event| is_element.set(event_target_value(&event) == "element")>
                     <option value="iframe">"<iframe>: works nearly everywhere"</option>
-                    <option value="element">"<wind-tunnel>: sets its height, reports completion"</option>
+                    <option value="element">"<wind-tunnel>: sets its height, ticks off lessons"</option>
                 </select>
             </label>
             <fieldset>

@@ -11,7 +11,7 @@ pub(super) fn ThirdPartyNotes() -> impl IntoView {
     let errors = Memo::new(move |_| loader.shown_third_party().map(|lesson| lesson.errors));
     let mark = move || {
         errors.read().is_some().then(|| {
-            view! { <p class="third-party"><b>"Third-party lesson"</b>", not by Windtunnel"</p> }
+            view! { <p class="third-party"><b>"Third-party lesson"</b>", played by Windtunnel"</p> }
         })
     };
     let warning = move || {

@@ -34,7 +34,7 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
                 " and put it beside your page."
             </p>
             <p>"Copy this HTML into your page. It shows a tick when a learner completes the lesson, and their browser remembers it."</p>
-            <CopyField text=html label="The HTML for your page" rows=13/>
+            <CopyField text=html label="The HTML for your page" rows=4/>
             <p hidden=move || is_inline.get()>
                 "A page can load the file only from a web server. To try it on your computer, run "
                 <code>"python3 -m http.server"</code>" in its folder, and open "<code>"localhost:8000"</code>". Or:"
