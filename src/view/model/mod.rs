@@ -51,7 +51,7 @@ pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS};
 pub use motion::{Motion, Packet, Pulse};
 pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent};
 pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
-pub use tape::{Cell, CellKind, Fullness, Tape};
+pub use tape::{Cell, CellKind, Tape};
 
 /// Everything the page shows at one moment.
 #[derive(Debug, Clone, PartialEq)]

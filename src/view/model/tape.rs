@@ -59,15 +59,6 @@ pub struct Cell {
     pub a11y: String,
 }
 
-/// The fill level of a stream with a limit.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Fullness {
-    /// The part of the row that is filled, from its left.
-    pub level: Rect,
-    /// The same in words, at the row's right end if there is room: "full: 3 of 3 messages".
-    pub label: Option<Label>,
-}
-
 /// A stream: a row of numbered cells, oldest left.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Tape {
@@ -85,8 +76,8 @@ pub struct Tape {
     pub dark: bool,
     /// The newest cells that fit.
     pub cells: Vec<Cell>,
-    /// How full it is, if it has a limit of messages or bytes.
-    pub fullness: Option<Fullness>,
+    /// The part of its row that is filled, if it has a limit of messages or bytes.
+    pub level: Option<Rect>,
     /// The state of its mirror or sources, if it has any.
     pub badge: Option<Pill>,
     /// The number of messages before the cells, at its left: "+12".

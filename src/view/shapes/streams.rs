@@ -25,11 +25,11 @@ pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) 
     group
         .children(cut.map(|name| Shape::new("title").text(name)))
         .child(focusable(row))
-        .children(tape.fullness.as_ref().map(|fullness| {
-            Shape::rect("tape__level", fullness.level, 5.0).attr("fill", tape.tone.var())
-        }))
+        .children(
+            tape.level
+                .map(|level| Shape::rect("tape__level", level, 5.0).attr("fill", tape.tone.var())),
+        )
         .child(Shape::label(&tape.name))
-        .children(tape.fullness.iter().flat_map(|fullness| &fullness.label).map(Shape::label))
         .children(tape.kind.as_ref().map(Shape::label))
         .children(tape.older.as_ref().map(Shape::label))
         .children(tape.badge.as_ref().map(|badge| Shape::pill("tape__badge", badge)))

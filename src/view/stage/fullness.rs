@@ -1,8 +1,7 @@
 //! How full a stream is that has a limit of messages or bytes.
 
 use crate::view::base::format::{count, grouped, size};
-use crate::view::base::palette::Token;
-use crate::view::model::{Anchor, Fullness, Label, Point, Rect, TextStyle};
+use crate::view::model::Rect;
 use crate::view::query::stream_content;
 use crate::world::StreamView;
 
@@ -43,19 +42,8 @@ impl Usage {
         Self { part: (used as f64 / most as f64).min(1.0), texts }
     }
 
-    /// Draws it as the level in a row.
-    pub(super) fn level(&self, row: Rect) -> Fullness {
-        Fullness { level: Rect { w: row.w * self.part, ..row }, label: None }
-    }
-
-    /// Returns its words for the right end of a row, and the part of the row that is left for cells.
-    pub(super) fn label(&self, row: Rect) -> (Label, Rect) {
-        let (style, [long, short]) = (TextStyle::SmallMono, &self.texts);
-        // The room stays the same while the numbers change.
-        let (text, room) = if row.w > 440.0 { (long, 170.0) } else { (short, 72.0) };
-        let room = f64::max(room, style.width(text) + 14.0);
-        let at = Point::new(row.right() - 8.0, row.centre().y + 4.0);
-        let label = Label { text: text.clone(), at, anchor: Anchor::End, style, tone: Token::Text };
-        (label, Rect { w: row.w - room, ..row })
+    /// Returns the part of a row that is filled.
+    pub(super) fn level(&self, row: Rect) -> Rect {
+        Rect { w: row.w * self.part, ..row }
     }
 }

@@ -132,11 +132,10 @@ fn only_the_candidate_that_leads_has_a_crown_and_no_wire_crosses_a_server() {
 fn a_full_stream_looks_full_and_says_so() {
     play("demos/full-stream.md", |world| {
         for tape in drawn(world, SIZES[0]).tapes {
-            let fullness = tape.fullness.unwrap();
-            assert_eq!(fullness.level, tape.rect);
-            assert_eq!(fullness.label.unwrap().text, "full: 3 of 3 messages");
+            assert_eq!(tape.level, Some(tape.rect));
+            assert!(tape.kind.unwrap().text.starts_with("full: 3 of 3 messages"));
             assert!(tape.a11y.contains("full: 3 of 3 messages"));
-            assert!(tape.cells.iter().map(|cell| cell.rect.w).sum::<f64>() > 0.75 * tape.rect.w);
+            assert!(tape.cells.iter().map(|cell| cell.rect.w).sum::<f64>() > 0.95 * tape.rect.w);
         }
     });
 }

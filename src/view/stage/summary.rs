@@ -161,7 +161,7 @@ pub(super) fn line(
         cells: Vec::new(),
         older: None,
         remark: None,
-        fullness: usage.map(|usage| usage.level(rect)),
+        level: usage.map(|usage| usage.level(rect)),
         badge: None,
         card: None,
         switch: None,

@@ -9,7 +9,7 @@ use crate::view::base::palette::Token;
 use crate::view::caption::a11y;
 use crate::view::layout::labels::{LabelPlacer, fit, fit_name};
 use crate::view::layout::{Slots, TAPE};
-use crate::view::model::{Anchor, Fullness, Label, Pill, Point, Rect, Tape, TextStyle, ViewSwitch};
+use crate::view::model::{Anchor, Label, Pill, Point, Rect, Tape, TextStyle, ViewSwitch};
 use crate::view::query::files;
 use crate::view::query::stream_content;
 use crate::world::StreamView;
@@ -141,17 +141,13 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
     let right = badge.as_ref().map_or_else(|| rect.right(), |badge| badge.rect.x - APART);
     let left = right - taken - 14.0;
     let usage = Usage::of(stream);
-    // On a card, the rows need all the room: how full it is stands above it.
-    let (fullness, inner) = match &usage {
-        Some(usage) if card.is_none() => {
-            let (label, inner) = usage.label(rect);
-            (Some(Fullness { label: Some(label), ..usage.level(rect) }), inner)
-        }
-        usage => (usage.as_ref().map(|usage| usage.level(rect)), rect),
-    };
     let words = |config: &Arc<StreamConfig>| match (&card, BucketKind::of(config)) {
         (Some(_), Some(of)) => card_kind(of, config, usage.as_ref()),
-        _ => kind(config),
+        // In the row, these words would look like room for one more message.
+        _ => match &usage {
+            Some(usage) => format!("{} · {}", usage.texts[0], kind(config)),
+            None => kind(config),
+        },
     };
     let StreamHealth { dark, lost, .. } = stream_health(view.names, stream, view.acked);
     // What a bucket keeps, and for how long, stays in sight beside the inspector.
@@ -169,7 +165,7 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
     let (card, cells, older, said) = match (card, shown) {
         (Some(drawn), _) => (Some(drawn.card), drawn.cells, None, drawn.said),
         (None, Some(replica)) => {
-            let (cells, older) = cells::draw(view, stream, replica.stream, lost, inner);
+            let (cells, older) = cells::draw(view, stream, replica.stream, lost, rect);
             (None, cells, older, String::new())
         }
         (None, None) => (None, Vec::new(), None, String::new()),
@@ -188,10 +184,10 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
         kind,
         tone: stream.config().map_or(Token::Publish, |config| tone(config)),
         dark,
-        remark: cells::remark(&cells, inner),
+        remark: cells::remark(&cells, rect),
         cells,
         older,
-        fullness,
+        level: usage.as_ref().map(|usage| usage.level(rect)),
         badge,
         card,
         switch,
