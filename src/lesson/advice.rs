@@ -2,12 +2,12 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::samples::{self, Language};
+use crate::samples::Language;
 
 use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
 use super::guessing;
 use super::model::{Goal, Lesson, LessonAction, Part};
-use super::play::{LessonEvent, Playthrough};
+use super::play::Playthrough;
 use super::prose::{self, Block, StyledText};
 
 /// The number of characters of code that fit on a line beside a lesson.
@@ -60,17 +60,13 @@ pub fn for_misses(lesson: &Lesson) -> Vec<Advice> {
 /// Returns the warnings about the code that a lesson showed while it was played.
 pub fn for_samples(play: &Playthrough) -> Vec<Advice> {
     let mut found = Vec::new();
-    for ((step, _), item, mark) in play.passed_items() {
-        let Part::Code(all) = &item.part else { continue };
-        let began = play.log().iter().find(|mark| mark.event == LessonEvent::Entered(step));
-        let before = began.map(|began| &began.world);
-        let codes = all.iter().filter_map(|one| samples::code(one, &mark.world, before));
-        let texts = codes.flat_map(|code| Language::ALL.map(|language| code.text(language)));
+    for (line, codes) in play.samples() {
+        let texts = codes.iter().flat_map(|code| Language::ALL.map(|language| code.text(language)));
         let texts: Vec<String> = texts.collect();
         // One warning about the widest line is enough.
         let lines = texts.iter().flat_map(|text| text.lines());
         let widest = lines.filter(|text| is_wide(text)).max_by_key(|text| text.width());
-        found.extend(widest.map(|text| (item.line, too_wide(text))));
+        found.extend(widest.map(|text| (line, too_wide(text))));
     }
     found
 }

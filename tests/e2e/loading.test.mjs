@@ -2,7 +2,7 @@
 // nothing comes. Then the live page takes its place, nothing jumps, and no click is lost.
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { DIST } from "./support/host.mjs";
@@ -91,6 +91,32 @@ for (const [width, height] of [[1440, 900], [390, 844]]) {
   test(`a lesson can be read while the engine comes, and then stays in place: ${width}x${height}`, (t) =>
     readsAndStays(t, { width, height }));
 }
+
+/** Runs in the page. Returns the number of pictures that are shown, and the least size of their labels. */
+function stillLabels() {
+  const shown = [...document.querySelectorAll(".still__stage")].filter((it) => it.checkVisibility());
+  const size = (text) => parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a;
+  return [shown.length, Math.min(...shown.flatMap((it) => [...it.querySelectorAll("text")].map(size)))];
+}
+
+test("every still has labels of 11 px, in a frame and as a page", async (t) => {
+  // Without scripts, the still stays.
+  const { host, page } = await visit(t, "", { javaScriptEnabled: false });
+  const files = (await readdir(DIST)).filter((file) => /^(index|lesson-|demo|scene-).*\.html$/.test(file));
+  assert.ok(files.includes(LESSON));
+  for (const file of files) {
+    await page.goto(host.url + file);
+    for (const [width, height] of [[700, 520], [358, 640], [1280, 720]]) {
+      await page.setViewportSize({ width, height });
+      for (const isEmbed of [false, true]) {
+        await page.evaluate((is) => document.documentElement.toggleAttribute("data-embed", is), isEmbed);
+        const [pictures, least] = await page.evaluate(stillLabels);
+        const where = `${file} at ${width}x${height}${isEmbed ? ", embedded" : ""}`;
+        assert.ok(pictures === 1 && least >= 10.95, `${where}: ${pictures} pictures, with ${least} px`);
+      }
+    }
+  }
+});
 
 test("a click before the engine is not lost, on the start page and at a scene's old address", async (t) => {
   for (const [address, name] of [["", "Publish an order, and watch it"], ["?scene=one-order", /^Start/]]) {

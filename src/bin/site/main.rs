@@ -3,6 +3,7 @@
 
 mod catalog;
 mod document;
+mod picture;
 mod preview;
 mod start;
 mod still;
@@ -31,7 +32,7 @@ struct Options {
     /// Also write the pictures as PNG, for link previews
     #[arg(long)]
     previews: bool,
-    /// Show each lesson at its beginning, which is much quicker than finding its best step
+    /// Do not play the lessons, which is much quicker: each is shown at its beginning, and without its code
     #[arg(long)]
     draft: bool,
 }

@@ -8,25 +8,25 @@ use windtunnel::lesson::index::{self, Entry};
 use windtunnel::lesson::page;
 use windtunnel::view::ViewModel;
 use windtunnel::view::embed::{Embed, Subject};
-use windtunnel::view::shapes::{Icon, Shape, svg};
+use windtunnel::view::shapes::{Icon, Shape};
 use windtunnel::world::scenes::{self, Scene};
 
 use crate::catalog::Catalog;
 use crate::document::{Page, START};
-use crate::still::{beginning, drawing, laid_out};
-
-/// The width and height of the scene's stage on a wide screen: see `style/start.css`.
-const HERO_SIZE: (f64, f64) = (587.0, 320.0);
+use crate::picture::{HERO, SMALL_HERO, drawing, patterns};
+use crate::still::beginning;
 
 /// Returns the start page. `url` is the site's address, if it is known.
 pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
-    let model = laid_out(&mut beginning(&scenes::ALL[0])?, HERO_SIZE);
+    let mut player = beginning(&scenes::ALL[0])?;
+    let pictures = html! { (patterns()) (HERO.draw(&mut player)) (SMALL_HERO.draw(&mut player)) };
+    let model = HERO.lay_out(&mut player);
     let body = html! {
         div #still .start {
             a .skip href="#lessons" { "Skip to the lessons" }
             (header())
             main .start__main {
-                (hero(catalog, &model))
+                (hero(catalog, &model, &pictures))
                 (section("lessons", "Lessons", "a few minutes each, and something breaks in every one", &html! {
                     @for (subject, entries) in index::by_subject(&catalog.lessons) {
                         h3 .cards__about { (subject) }
@@ -80,7 +80,7 @@ fn header() -> Markup {
     }
 }
 
-fn hero(catalog: &Catalog, model: &ViewModel) -> Markup {
+fn hero(catalog: &Catalog, model: &ViewModel, pictures: &Markup) -> Markup {
     html! {
         section .hero aria-labelledby="hero-title" {
             div {
@@ -101,7 +101,7 @@ fn hero(catalog: &Catalog, model: &ViewModel) -> Markup {
                 p .hero__note { "Nothing to install. Nothing leaves your browser. Checked against nats-server 2.15.1." }
             }
             div #hero-scene .hero__scene role="group" aria-label="A live scene" {
-                div .stage { (drawing(&svg::still(model).attr("class", "stage__svg"))) }
+                div .stage.hero__still { (pictures) }
                 div .hero__play {
                     button type="button" #hero-play .round.play aria-label="Publish an order, and watch it" {
                         (icon(Icon::Play))

@@ -3,42 +3,37 @@
 use std::sync::Arc;
 
 use anyhow::Result;
-use maud::{Markup, PreEscaped, html};
+use maud::{Markup, html};
 use windtunnel::console::{self, commands_in};
 use windtunnel::lesson::index::LAST_LESSON;
 use windtunnel::lesson::prose::{Block, StyledText, Target};
-use windtunnel::lesson::{Lesson, Part, page};
-use windtunnel::view::shapes::{Shape, background, svg};
-use windtunnel::view::{LayoutHints, LessonCommand, Player, PlayerCommand, ViewModel};
+use windtunnel::lesson::{Lesson, Part, check, page};
+use windtunnel::samples::{Code, Language};
+use windtunnel::view::shapes::{Shape, svg};
+use windtunnel::view::{LessonCommand, Player, PlayerCommand, ViewModel};
 use windtunnel::world::World;
 use windtunnel::world::scenes::Scene;
 
 use crate::document::Page;
+use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_SCENE, drawing, patterns};
 
-/// The width and height of the stage in a frame of 700 by 520.
-const MEDIUM: Size = (700.0, 404.0);
-/// The same in a frame of 358 by 640.
-const NARROW: Size = (358.0, 524.0);
-/// The same beside a lesson's text in a window of 1280 by 720.
-const WIDE_LESSON: Size = (845.0, 522.0);
-/// The same for a scene in that window.
-const WIDE_SCENE: Size = (1280.0, 522.0);
-/// The same in a file, if there are more clusters than the medium size shows unfolded.
-const LARGE: Size = (1200.0, 630.0);
 /// The screen time of one tick, in milliseconds.
 const TICK_MS: f64 = 100.0;
 
-/// A width and a height in pixels.
-type Size = (f64, f64);
-
-/// Returns the page of a lesson or a demonstration. A draft does not play it to find a good picture.
+/// Returns the page of a lesson or a demonstration. A draft does not play it for its code and picture.
 pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
     let start =
         if lesson.order > LAST_LESSON { "Start the demonstration" } else { "Start the lesson" };
+    let samples = if is_draft { Vec::new() } else { check::play(lesson)?.play.samples() };
     let text = html! {
         @for step in &lesson.steps {
             h2 { (step.title) }
-            @for item in &step.items { (part(&item.part)) }
+            @for item in &step.items {
+                (part(&item.part))
+                @for (_, codes) in samples.iter().filter(|(line, _)| *line == item.line) {
+                    @for code in codes { (sample(code)) }
+                }
+            }
         }
         @if !lesson.takeaway.is_empty() {
             h2 { "What you have learnt" }
@@ -46,11 +41,11 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
         }
     };
     let mut player = Player::for_lesson(Arc::clone(lesson))?;
-    let first = laid_out(&mut player, WIDE_LESSON);
+    let first = WIDE_LESSON.draw(&mut player);
     if !is_draft {
         go_to_fullest_step(&mut player, lesson);
     }
-    let (pictures, model) = pictures(&mut player, first);
+    let (pictures, model) = pictures(&mut player, &first);
     Ok(Page {
         file: page::of_lesson(&lesson.file),
         opens: Some(format!("lesson={}", lesson.file.trim_end_matches(".md"))),
@@ -69,8 +64,8 @@ pub(crate) fn scene(scene: &Scene) -> Result<Page> {
         ol { @for text in scene.tries { li { (with_code(text)) } } }
     };
     let mut player = beginning(scene)?;
-    let first = laid_out(&mut player, WIDE_SCENE);
-    let (pictures, model) = pictures(&mut player, first);
+    let first = WIDE_SCENE.draw(&mut player);
+    let (pictures, model) = pictures(&mut player, &first);
     Ok(Page {
         file: page::of_scene(scene.name),
         opens: Some(format!("scene={}", scene.name)),
@@ -115,28 +110,17 @@ fn body(title: &str, picture: &Markup, start: &str, text: &Markup) -> Markup {
     }
 }
 
-/// Returns a shape as a part of a page. It escapes its texts itself.
-pub(crate) fn drawing(shape: &Shape) -> Markup {
-    PreEscaped(shape.to_string())
-}
-
-/// Returns the pictures of which `style/still.css` shows one, and the model for the files. The player's
-/// moment comes in two sizes: scaled down, its labels could not be read. `first` is what the engine shows
-/// first in a wide window, where it takes over at once.
-fn pictures(player: &mut Player, first: ViewModel) -> (Markup, ViewModel) {
-    let [medium, narrow] = [MEDIUM, NARROW].map(|size| laid_out(player, size));
-    let models = [("medium", medium), ("narrow", narrow), ("first", first)];
-    // Patterns in a hidden picture would be missing in the others.
-    let is_patterns = |shape: &Shape| shape.tag == "defs";
-    let patterns = Shape::new("svg").children(background().into_iter().filter(is_patterns));
-    let mut all = drawing(&patterns.attr("class", "unseen").attr("aria-hidden", "true"));
-    for (name, model) in &models {
-        let mut picture = svg::still(model).attr("class", format!("still__{name}"));
-        picture.children.retain(|shape| !is_patterns(shape));
-        all.0 += &picture.to_string();
-    }
+/// Returns the pictures of which the style sheets show one, and the model for the files. `first` is what the
+/// engine shows first in a wide window, where it takes over at once.
+fn pictures(player: &mut Player, first: &Markup) -> (Markup, ViewModel) {
     let is_large = player.world().topology().clusters.len() > 2;
-    (all, laid_out(player, if is_large { LARGE } else { MEDIUM }))
+    let all = html! {
+        (patterns())
+        @if is_large { (LARGE.draw(player)) }
+        @for room in [MEDIUM, NARROW, SMALL] { (room.draw(player)) }
+        (first)
+    };
+    (all, if is_large { LARGE } else { MEDIUM }.lay_out(player))
 }
 
 /// Returns a player at the beginning of a scene.
@@ -148,7 +132,7 @@ pub(crate) fn beginning(scene: &Scene) -> Result<Player> {
 fn go_to_fullest_step(player: &mut Player, lesson: &Lesson) {
     let fullest = (0..lesson.steps.len()).max_by_key(|step| {
         go_to(player, *step);
-        count(&svg::still(&laid_out(player, MEDIUM)))
+        count(&svg::still(&MEDIUM.lay_out(player)))
     });
     go_to(player, fullest.unwrap_or(0));
 }
@@ -159,14 +143,6 @@ fn go_to(player: &mut Player, step: usize) {
     while player.tick(TICK_MS) {
         player.dispatch(PlayerCommand::Skip);
     }
-}
-
-/// Returns the player's moment on a stage of this size.
-pub(crate) fn laid_out(player: &mut Player, (width, height): Size) -> ViewModel {
-    let hints = LayoutHints { width, height, ..LayoutHints::default() };
-    player.dispatch(PlayerCommand::SetHints(hints));
-    player.show_wire(false);
-    player.view_model()
 }
 
 /// Returns the number of elements in a drawing.
@@ -186,6 +162,17 @@ fn part(part: &Part) -> Markup {
             },
             Part::Goal(goal) => p { strong { "Your turn: " } (words(&goal.task)) },
             Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) => {},
+        }
+    }
+}
+
+/// Returns a call as code, in the language that the page shows at first.
+fn sample(code: &Code) -> Markup {
+    let language = Language::default();
+    html! {
+        figure {
+            figcaption { (code.title()) ", in " (language) ":" }
+            pre { (code.text(language)) }
         }
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use windtunnel::lesson::Lesson;
 
+use super::picture::{HERO, MEDIUM, NARROW, SMALL, SMALL_HERO};
 use super::*;
 
 const TEMPLATE: &str = include_str!("../../../index.html");
@@ -12,6 +13,16 @@ const URL: &str = "https://example.org/nats/";
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+/// Asserts that no picture of a page must be scaled down to be as narrow as its room.
+fn assert_pictures_fit(page: &Page) {
+    let is_start = page.file == document::START;
+    for room in if is_start { &[HERO, SMALL_HERO][..] } else { &[MEDIUM, NARROW, SMALL] } {
+        let (_, rest) = page.body.0.split_once(&format!("{}\" width=\"", room.class)).unwrap();
+        let width: f64 = rest.split('"').next().unwrap().parse().unwrap();
+        assert!(width <= room.width, "{}: {} is {width} px wide", page.file, room.class);
+    }
 }
 
 #[test]
@@ -28,6 +39,8 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
         assert!(html.contains(&format!("\"og:image\" content=\"{URL}stills/")), "{file}");
         let is_linked = pages[0].body.0.contains(&format!("href=\"{file}"));
         assert!(is_linked || file == document::START, "{file}");
+
+        assert_pictures_fit(page);
 
         let picture = svg::file(model, &painter);
         for modern in ["var(", "color-mix", "transparent", "class=", "paint-order"] {
@@ -52,6 +65,19 @@ fn a_lesson_is_written_as_text_and_never_as_html() {
     assert!(html.contains("data-opens=\"lesson=demos/worker-dies\""));
     assert!(html.contains("The &lt;img&gt; shop publishes tasks. <code>worker-1</code> does them"));
     assert!(html.contains("A &quot;&gt;&lt;script&gt;") && !html.contains("<script>"));
+}
+
+#[test]
+fn a_lesson_has_its_code_in_its_step() {
+    let file = "6-put-get-revision.md";
+    let text = read(&root().join("lessons").join(file)).unwrap();
+    let lesson = Arc::new(Lesson::parse(file, &text).unwrap());
+    let html = still::lesson(&lesson, false).unwrap().body.0;
+    let with_code = |text: &str, heading: &str, code: &str| -> Vec<bool> {
+        text.split(heading).take(1 + lesson.steps.len()).map(|step| step.contains(code)).collect()
+    };
+    assert_eq!(with_code(&html, "<h2>", "<pre>"), with_code(&text, "\n## ", "```code"));
+    assert!(html.contains("Put a value, in Python:") && html.contains("await kv.put("), "{html}");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use crate::lesson::condition::Value;
 use crate::lesson::model::{Item, Part, Prediction};
 use crate::lesson::prose::plain;
+use crate::samples::{self, Code};
 
 use super::{LessonEvent, LogEntry, Playthrough, WaitReason, place_after};
 
@@ -190,6 +191,18 @@ impl Playthrough {
             }
             _ => None,
         })
+    }
+
+    /// Returns the calls that the lesson has shown as code so far, each with the line of its block.
+    pub fn samples(&self) -> Vec<(u32, Vec<Code>)> {
+        let blocks = self.passed_items().filter_map(|((step, _), item, entry)| {
+            let Part::Code(all) = &item.part else { return None };
+            let began = self.log().iter().find(|entry| entry.event == LessonEvent::Entered(step));
+            let before = began.map(|began| &began.world);
+            let codes = all.iter().filter_map(|one| samples::code(one, &entry.world, before));
+            Some((item.line, codes.collect()))
+        });
+        blocks.collect()
     }
 
     /// Returns the reader's choices so far, in order; nothing where they declined to choose.
