@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before } from "node:test";
 import { accessibilityFindings } from "./support/browser.mjs";
-import { button, inspector, openMenu, openTab, rest, select, stageFor } from "./support/page.mjs";
+import { button, drawn, inspector, openMenu, openTab, rest, select, stageFor } from "./support/page.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
 const SIZES = [{ width: 700, height: 520 }, { width: 358, height: 640 }];
@@ -37,10 +37,15 @@ async function misfits(selectors) {
     const copies = [task, ...document.querySelectorAll(":is(.below, .side__task):has(.reminder)")];
     const tells = (copy) => isInView(copy) && copy.textContent.includes(task.textContent);
     if (task && !copies.some(tells)) yield "the task is out of view";
+    const isCovered = one(".side > :is(.inspector, .form[open])");
+    const question = isCovered ? [] : [...document.querySelectorAll(".ask.open > *")];
+    if (!question.every(isInView)) yield "the question or one of its choices is out of view";
     const text = one(".read");
     const lines = text.clientHeight / parseFloat(getComputedStyle(text).lineHeight);
     if (lines < 5) yield `the text has ${lines.toFixed(1)} lines`;
     if (text.scrollWidth > text.clientWidth) yield "the text is too wide";
+    const title = one(".workbar h1");
+    if (title.scrollWidth > title.clientWidth) yield "the title is cut off";
     const publishers = [...document.querySelectorAll(".stage__svg .press")];
     const wantsPress = task?.closest(".goal") && task.textContent.startsWith("Publish");
     if (wantsPress && !publishers.some(isInView)) yield "no button to publish is in view";
@@ -122,14 +127,36 @@ journey("the task and Next stay in view with the console, the inspector and a fo
   await assertFits(page, "a form", ".way .btn", ".form[open] .btn.pri", ".side__task");
 }, embed("lesson=6-put-get-revision"));
 
-journey("the button below the text leads to the choices of a question", async (page) => {
+journey("the text before a question can be read to its end, and the answer stays in view", async (page) => {
   await toPress(page);
   await page.setViewportSize(SIZES[1]);
+  await assertFits(page, "on arrival", ".read h2", ".ask.open .choice");
+  await page.setViewportSize(SIZES[1]);
+  const more = page.getByRole("button", { name: "More ↓" });
+  await more.waitFor();
+  const gap = () => page.evaluate(() => {
+    const box = (selector) => document.querySelector(selector).getBoundingClientRect();
+    return box(".ask.open").top - box(".part > p").bottom;
+  });
+  for (let turns = 0; (await gap()) < -2; turns += 1) {
+    assert.ok(turns < 6, "a few presses are enough");
+    await more.click();
+    await drawn(page);
+  }
+  await press(page, ".ask.open .choice");
+  await toPress(page);
+  assert.deepEqual(await page.evaluate(misfits, [".verdict", ".caption"]), []);
+}, embed("lesson=20-putting-it-all-together"));
+
+journey("in a frame that is too low for a question, a button leads to its choices", async (page) => {
+  await toPress(page);
+  await page.setViewportSize({ width: 358, height: 440 });
   const below = page.getByRole("button", { name: "Your turn" });
   await below.filter({ hasText: await page.locator(".ask.open h3").innerText() }).waitFor();
-  const lastChoice = ".ask.open .choice:has(+ .btn)";
-  for (let turns = 0; (await page.evaluate(misfits, [lastChoice])).length > 0; turns += 1) {
-    assert.ok(turns < 4, "a few presses are enough");
+  const isHidden = async () =>
+    (await page.evaluate(misfits, [".ask.open .choice:has(+ .btn)"])).some((it) => it.startsWith(".ask"));
+  for (let turns = 0; await isHidden(); turns += 1) {
+    assert.ok(turns < 6, "a few presses are enough");
     await below.click();
   }
 }, embed("lesson=20-putting-it-all-together"));

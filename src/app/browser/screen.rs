@@ -9,6 +9,7 @@ pub(crate) struct Screen {
     narrow: Signal<bool>,
     phone: Signal<bool>,
     low: Signal<bool>,
+    cramped: Signal<bool>,
 }
 
 impl Screen {
@@ -18,6 +19,7 @@ impl Screen {
             narrow: use_media_query("(width < 1200px)"),
             phone: use_media_query("(width <= 600px)"),
             low: use_media_query("(height <= 640px)"),
+            cramped: use_media_query("(width <= 600px) and (height <= 740px)"),
         }
     }
 
@@ -29,6 +31,11 @@ impl Screen {
     /// Returns whether the stage has little room to spare.
     pub(crate) fn is_small(self) -> bool {
         self.phone.get() || self.low.get()
+    }
+
+    /// Returns whether stage, drawer and a lesson's question are too high together.
+    pub(crate) fn is_cramped(self) -> bool {
+        self.cramped.get()
     }
 
     /// Returns whether everything is in one column, without subscribing to changes.

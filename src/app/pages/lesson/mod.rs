@@ -16,8 +16,9 @@ mod third_party;
 use leptos::prelude::*;
 
 use crate::view::ViewModel;
-use crate::view::model::lesson::Panels as NeededPanels;
+use crate::view::model::lesson::{NextStep, Panels as NeededPanels};
 
+use crate::app::browser::screen::Screen;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::lesson_loader::CurrentLesson;
 use crate::app::state::panels::{DrawerTab, Panels};
@@ -39,13 +40,20 @@ pub(super) fn LessonColumn(
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
+    let screen = expect_context::<Screen>();
+    // In a small frame, the drawer gives its room to a question.
+    let gives_way = Memo::new(move |_| {
+        screen.is_cramped() && lesson.get().is_some_and(|view| view.next == NextStep::Choose)
+    });
     // The tab that a step needs opens when it begins, and closes with it. The results are about all steps.
     let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
     Effect::new(move |before: Option<Option<usize>>| {
         let (step, needed) = current.get().unzip();
         let kept = panels.tab.get_untracked().filter(|tab| *tab == DrawerTab::Results);
         let is_talk = player.presenting.get_untracked();
-        panels.tab.set(needed.and_then(|needed| tab_for(needed, is_talk)).or(kept));
+        let tab = needed.and_then(|needed| tab_for(needed, is_talk)).or(kept);
+        let is_closed = gives_way.get();
+        panels.tab.set(tab.filter(|_| !is_closed));
         if before.is_some_and(|before| before != step) && player.selection().is_some() {
             player.select(None);
         }

@@ -19,6 +19,8 @@ use crate::app::state::handle::PlayerHandle;
 
 /// The distance between a part that is scrolled to and the edge, in pixels.
 const MARGIN: f64 = 18.0;
+/// The least height of the text that stays in view above a pinned question, in pixels: three lines.
+const ABOVE_QUESTION: f64 = 62.0;
 
 /// The text of the step.
 #[component]
@@ -31,8 +33,10 @@ pub(super) fn Text(
     let player = expect_context::<PlayerHandle>();
     let column = NodeRef::<Div>::new();
     let below = RwSignal::new(None::<Below>);
+    let pinned = RwSignal::new(None::<f64>);
     let look = move || {
         if let Some(column) = column.try_get_untracked().flatten() {
+            pinned.set(pinned_height(&column));
             below.set(Below::of(&column));
         }
     };
@@ -74,7 +78,12 @@ pub(super) fn Text(
         state
     });
     view! {
-        <section class="text" aria-label="Lesson">
+        <section
+            class="text"
+            class:pinned=move || pinned.get().is_some()
+            style=("--question", move || format!("{}px", pinned.get().unwrap_or(0.0)))
+            aria-label="Lesson"
+        >
             // Above the column, so that it is in view wherever the reader is.
             {move || changed.get().map(|why| changed_world(player, why))}
             <div class="read" class:still=player.reduced_motion node_ref=column on:scroll=move |_| look() data-testid="beat" tabindex="0" role="region" aria-label="This step">
@@ -165,6 +174,8 @@ struct ScrollState {
     is_end: bool,
     /// True if the lesson waits for the reader.
     waits: bool,
+    /// True if it waits for an answer.
+    asks: bool,
     /// The first item that the reader has not read yet.
     unread: usize,
 }
@@ -181,6 +192,7 @@ impl ScrollState {
             here: view.here,
             is_end: view.next == NextStep::End,
             waits: view.next != NextStep::Engine,
+            asks: view.next == NextStep::Choose,
             unread: 0,
         }
     }
@@ -206,17 +218,23 @@ impl ScrollState {
         };
         let (first, last) = if self.items > before.items || self.is_end != before.is_end {
             (self.unread, self.attend.unwrap_or(self.items))
+        } else if before.asks && !self.asks {
+            // The question is no longer pinned, and its own place may be out of view.
+            let question = before.items.saturating_sub(1);
+            (question, question)
         } else if self.here != before.here {
             let here = self.here.unwrap_or(0);
             (here, here)
         } else {
             return;
         };
+        // The step's heading belongs to its first part.
+        let heading = column.query_selector("h2").ok().flatten().filter(|_| first.min(last) == 0);
         let first = part_at(column, first.min(last));
         // For an answered question, scroll to the answer.
         let verdict =
             first.as_ref().and_then(|part| part.query_selector(".verdict").ok().flatten());
-        let first = verdict.or(first);
+        let first = verdict.or(heading).or(first);
         let last = if self.is_end {
             column.query_selector(".ending").ok().flatten()
         } else {
@@ -238,7 +256,11 @@ fn scroll_to(column: &web_sys::HtmlElement, first: &web_sys::Element, last: &web
     let edge = column.get_bounding_client_rect();
     let now = f64::from(column.scroll_top());
     let top = first.get_bounding_client_rect().top() - edge.top() + now - MARGIN;
-    let bottom = last.get_bounding_client_rect().bottom() - edge.top() + now + MARGIN;
+    // An open question ends the text, wherever it is pinned.
+    let bottom = match last.matches(".ask.open, :has(> .ask.open)") {
+        Ok(true) => f64::from(column.scroll_height()),
+        _ => last.get_bounding_client_rect().bottom() - edge.top() + now + MARGIN,
+    };
     let wanted = now.max(bottom - edge.height()).min(top).max(0.0);
     if (wanted - now).abs() >= 1.0 {
         column.set_scroll_top(wanted.round() as i32);
@@ -258,6 +280,10 @@ enum Below {
 
 impl Below {
     fn of(column: &web_sys::HtmlElement) -> Option<Self> {
+        if pinned_height(column).is_some() {
+            let covered = column.scroll_height() - column.client_height() - column.scroll_top();
+            return (f64::from(covered) > MARGIN / 2.0).then_some(Self::Text);
+        }
         let edge = column.get_bounding_client_rect().bottom();
         let beyond = |part: &web_sys::Element| part.get_bounding_client_rect().bottom() - edge;
         if let Some(open) = open_part(column) {
@@ -278,12 +304,27 @@ fn open_part(column: &web_sys::HtmlElement) -> Option<web_sys::Element> {
     column.query_selector(".sheet.open").ok().flatten()
 }
 
+/// Returns the height of the open question if it stays at the column's lower edge, as it does wherever that
+/// leaves room to read the text before it.
+fn pinned_height(column: &web_sys::HtmlElement) -> Option<f64> {
+    let height = column.query_selector(".ask.open").ok()??.get_bounding_client_rect().height();
+    // Not the column's own height: the button below it takes room only while nothing is pinned.
+    let end = column.parent_element()?.get_bounding_client_rect().bottom();
+    let room = end - column.get_bounding_client_rect().top();
+    (height + ABOVE_QUESTION <= room).then_some(height)
+}
+
 /// Scrolls down by one page, but not past the beginning of the open question or task.
 fn scroll_page_down(column: &web_sys::HtmlElement) {
     let edge = column.get_bounding_client_rect();
-    let page = edge.height() - 2.0 * MARGIN;
-    let to_task = open_part(column).map(|open| open.get_bounding_client_rect().top() - edge.top());
-    let by = to_task.filter(|by| *by > MARGIN).map_or(page, |by| by.min(page));
+    let by = if let Some(question) = pinned_height(column) {
+        edge.height() - question - 1.5 * MARGIN
+    } else {
+        let page = edge.height() - 2.0 * MARGIN;
+        let to_task =
+            open_part(column).map(|open| open.get_bounding_client_rect().top() - edge.top());
+        to_task.filter(|by| *by > MARGIN).map_or(page, |by| by.min(page))
+    };
     column.set_scroll_top(column.scroll_top() + by as i32);
 }
 
