@@ -149,10 +149,6 @@ pub enum LessonCommand {
     DoIt,
     /// Restarts the step from its beginning, with its questions and tasks open.
     Again,
-    /// Replays what happened last.
-    Watch,
-    /// Leaves the lesson to try something out.
-    Leave,
     /// Returns to where the lesson was left.
     Return,
 }

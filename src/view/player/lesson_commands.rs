@@ -62,21 +62,14 @@ impl Player {
 
     /// Executes a command of the lesson.
     pub(super) fn dispatch_lesson(&mut self, command: LessonCommand) {
-        let lesson = self.playback.lesson();
-        if !lesson.is_active() {
+        if !self.playback.lesson().is_active() {
             return;
         }
-        match command {
-            LessonCommand::Return => return self.playback.return_to_lesson(),
-            LessonCommand::Leave if lesson.is_on_branch(self.playback.timeline()) => {
-                return self.playback.leave_lesson();
-            }
-            LessonCommand::Leave => return,
-            LessonCommand::Watch => return self.replay_highlights(),
-            _ => {}
-        }
-        // All other commands are about the lesson, so they need its branch.
+        // Every command is about the lesson, so it needs its branch.
         self.playback.return_to_lesson();
+        if command == LessonCommand::Return {
+            return;
+        }
         self.skip();
         self.playback.lesson_mut().clear_remarks();
         let Some(play) = self.playback.lesson().playthrough() else { return };

@@ -171,7 +171,7 @@ impl Player {
     }
 
     /// Shows the last part of this branch again.
-    pub(super) fn replay_highlights(&mut self) {
+    fn replay_highlights(&mut self) {
         self.skip();
         if let Some(last) = self.playback.timeline().moments().parts().last() {
             self.show_part(*last);

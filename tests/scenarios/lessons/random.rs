@@ -74,8 +74,6 @@ pub(crate) fn anything(learner: &mut Learner, rng: &mut Rng) {
                 LessonCommand::Back,
                 LessonCommand::GoTo(0),
                 LessonCommand::Again,
-                LessonCommand::Watch,
-                LessonCommand::Leave,
                 LessonCommand::Return,
             ];
             PlayerCommand::Lesson(commands[rng.below(commands.len() as u64) as usize])

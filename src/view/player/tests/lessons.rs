@@ -304,7 +304,7 @@ fn a_link_from_beside_a_lesson_leads_beside_it_and_back() {
     ask(&mut player, LessonCommand::Choose(1, Some(0)));
     ask(&mut player, LessonCommand::Next);
     let step = panel(&mut player).step;
-    ask(&mut player, LessonCommand::Leave);
+    player.playback.leave_lesson();
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at("us-east/n3")));
     player.dispatch(PlayerCommand::HopForward);
     let link = shared(&player);
