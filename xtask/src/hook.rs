@@ -15,9 +15,10 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     join_style_sheets(sh, folder)?;
     // The progress bar needs the size, because hosts report only the compressed one.
     fill_in(sh, folder, "data-size", &read_module(sh, folder)?.len().to_string())?;
-    write_pages(sh, folder)?;
+    let is_release = sh.var("TRUNK_PROFILE")? == "release";
+    write_pages(sh, folder, is_release)?;
     list_pages(sh, folder)?;
-    if sh.var("TRUNK_PROFILE")? == "release" {
+    if is_release {
         let offline = cmd!(sh, "node xtask/offline.mjs {folder}").quiet();
         offline.run().context("the service worker needs Node, and `npm ci`")?;
     }
@@ -51,9 +52,8 @@ fn style_sheet(line: &str) -> Option<&str> {
 
 /// Writes the static pages and their pictures. If `SITE_URL` is set, it is the address at which the site
 /// will be published.
-fn write_pages(sh: &Shell, folder: &Path) -> Result<()> {
+fn write_pages(sh: &Shell, folder: &Path, is_release: bool) -> Result<()> {
     // `cargo xtask serve` waits for this after every change.
-    let is_release = sh.var("TRUNK_PROFILE")? == "release";
     let (profile, effort) = if is_release { ("test", "--previews") } else { ("dev", "--draft") };
     let site = build_binary(sh, "site", profile)?;
     let url = sh.var("SITE_URL").ok().filter(|url| !url.is_empty());

@@ -29,9 +29,7 @@ pub(super) fn write(title: &str, items: &[Item<'_>], shared: &[String]) -> Strin
     </resource>"#
         );
     }
-    // Platforms take packages with the same identifier for versions of one course.
-    let name = title.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
-    let identifier = ["windtunnel"].into_iter().chain(name).collect::<Vec<_>>().join("-");
+    let identifier = identifier(title);
     let (title, shared) = (title_element(title), file_elements(shared));
     format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
@@ -56,6 +54,16 @@ pub(super) fn write(title: &str, items: &[Item<'_>], shared: &[String]) -> Strin
     )
 }
 
+/// Returns the identifier of a course. Platforms take packages with the same one for versions of one course,
+/// so letters outside ASCII must not be dropped: they are written as their numbers.
+fn identifier(title: &str) -> String {
+    let letter =
+        |c: char| if c.is_ascii() { c.to_string() } else { format!("u{:x}", u32::from(c)) };
+    let words = title.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
+    let words = words.map(|word| word.chars().map(letter).collect::<String>());
+    ["windtunnel".to_owned()].into_iter().chain(words).collect::<Vec<_>>().join("-")
+}
+
 fn title_element(title: &str) -> String {
     let title: String = title.chars().filter(|c| !c.is_control()).take(LONGEST_TITLE).collect();
     format!("<title>{}</title>", escape(&title))
@@ -69,4 +77,15 @@ fn file_elements(paths: &[String]) -> String {
 /// Escapes text for XML and HTML, also within double quotes.
 pub(super) fn escape(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn courses_in_any_script_have_identifiers_of_their_own() {
+        assert_eq!(identifier("Queues & streams!"), "windtunnel-Queues-streams");
+        assert_eq!(identifier("流 1"), "windtunnel-u6d41-1");
+    }
 }

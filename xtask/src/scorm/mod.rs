@@ -161,7 +161,7 @@ fn file_names(folder: &Path) -> Result<Vec<String>> {
 
 /// Returns the title in a lesson's front matter.
 fn title_of(file: &str, text: &str) -> Result<String> {
-    let mut lines = text.trim_start_matches('\u{feff}').trim_start().lines().map(str::trim_end);
+    let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim_end);
     let has_front_matter = lines.next() == Some("---");
     let title =
         lines.take_while(|line| *line != "---").find_map(|line| line.strip_prefix("title:"));
@@ -235,6 +235,7 @@ mod tests {
         };
         assert!(error(site.path(), "2").ends_with("\n  2-two\n  10-ten"));
         assert!(error(&site.path().join("lessons"), "2-two").contains("cargo xtask build"));
+        assert!(title_of("a.md", "\n---\ntitle: The page would refuse it").is_err());
         assert!(title_of("a.md", "# Notes\ntitle: no").is_err());
         assert!(title_of("a.md", "---\nseed: 1\n---\ntitle: no").is_err());
     }
