@@ -217,7 +217,7 @@ fn typed(actions: &[LessonAction]) -> String {
 }
 
 /// Returns the text that a part shows at first; a hint is shown only on request.
-fn texts(part: &Part) -> Vec<&[StyledText]> {
+pub(super) fn texts(part: &Part) -> Vec<&[StyledText]> {
     match part {
         Part::Prose(Block::Paragraph(words)) => vec![words],
         Part::Prose(Block::List(points)) => points.iter().map(Vec::as_slice).collect(),

@@ -73,14 +73,21 @@ pub(super) struct Try {
     patience: Span,
     /// … and its end, once they are done.
     end: Option<Time>,
-    budget: Budget,
     /// The limit that it has exceeded, if any.
     overrun: Option<String>,
 }
 
 impl Try {
     /// Does the next thing. Returns false at the end.
-    pub(super) fn advance(&mut self) -> bool {
+    pub(super) fn advance(&mut self, budget: &mut Budget) -> bool {
+        let goes_on = self.advance_within(budget);
+        self.overrun = goes_on.clone().err();
+        goes_on.unwrap_or(false)
+    }
+
+    fn advance_within(&mut self, budget: &mut Budget) -> Result<bool, String> {
+        budget.admit_poll(self.lesson.play(), self.lesson.history().cursor())?;
+        budget.admit_commands(self.learner.session(), self.lesson.history().cursor())?;
         let wanted = self.lesson.poll();
         let world = self.lesson.history().cursor();
         let is_open = self.lesson.play().place() == self.place;
@@ -95,15 +102,13 @@ impl Try {
                     let over =
                         rests && (!is_open || now > *self.end.get_or_insert(now + self.patience));
                     if over && !goes_on {
-                        return false;
+                        return Ok(false);
                     }
                     PollResult::Wait(WaitReason::Engine)
                 }
             },
         };
-        let answered = self.budget.answer(&mut self.lesson, next);
-        self.overrun = answered.clone().err();
-        answered.unwrap_or(false)
+        budget.answer(&mut self.lesson, next)
     }
 }
 
@@ -114,13 +119,13 @@ impl OpenTask<'_> {
     }
 
     fn play_out(&self, actions: &[LessonAction]) -> Try {
-        let mut tried = self.begin(actions, Budget::generous());
-        while tried.advance() {}
+        let (mut tried, mut budget) = (self.begin(actions), Budget::generous());
+        while tried.advance(&mut budget) {}
         tried
     }
 
     /// Starts to play these actions as the learner's.
-    pub(super) fn begin(&self, actions: &[LessonAction], budget: Budget) -> Try {
+    pub(super) fn begin(&self, actions: &[LessonAction]) -> Try {
         let is_typed = |action: &LessonAction| matches!(action.kind, ActionKind::Type(_));
         let only_commands = !actions.is_empty() && actions.iter().all(is_typed);
         let (mut learner, mut play) = (self.play.clone(), self.play.clone());
@@ -133,7 +138,6 @@ impl OpenTask<'_> {
             began: self.world.now(),
             patience: if only_commands { AFTER_COMMAND } else { AFTER_FAULT },
             end: None,
-            budget,
             overrun: None,
         }
     }

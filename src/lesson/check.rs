@@ -129,6 +129,10 @@ impl Checker {
         self.autoplay.play()
     }
 
+    pub(super) fn world(&self) -> &World {
+        self.autoplay.history().cursor()
+    }
+
     /// Returns the line of the item that is being played.
     pub(super) fn line(&self) -> u32 {
         line(self.play())
@@ -151,6 +155,7 @@ impl Checker {
         if self.autoplay.is_over() {
             return Ok(false);
         }
+        self.budget.admit_poll(self.autoplay.play(), self.autoplay.history().cursor())?;
         let next = self.autoplay.poll();
         let (play, world) = (self.autoplay.play(), self.autoplay.history().cursor());
         for entry in &play.log()[self.digests.len()..] {
@@ -222,6 +227,7 @@ impl IdleLearner {
 
     /// Lets one step happen. Returns whether the goal is reached, once that is known.
     fn advance(&mut self, budget: &mut Budget) -> Result<Option<bool>, String> {
+        budget.admit_poll(&self.play, &self.world)?;
         let is_open = matches!(self.play.poll(&self.world), PollResult::Wait(WaitReason::Goal(_)));
         if !is_open || self.play.log().len() > self.entries {
             return Ok(Some(true));

@@ -1,15 +1,22 @@
 //! Errors in a lesson's file, with their lines.
 
-/// An error in a lesson's file.
+use std::fmt;
+
+/// The errors in a lesson's file. It is shown as one line for each: `FILE:LINE: WHAT`.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{file}:{line}: {what}")]
 pub struct LessonError {
     /// The file's name, as it was given.
     pub file: String,
-    /// The line, counted from 1.
-    pub line: u32,
-    /// The error, and what would be right.
-    pub what: String,
+    /// At least one error, in the order of the text: its line, counted from 1, and what is wrong there and
+    /// what would be right.
+    pub errors: Vec<(u32, String)>,
+}
+
+impl fmt::Display for LessonError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let lines = self.errors.iter().map(|(line, what)| format!("{}:{line}: {what}", self.file));
+        f.write_str(&lines.collect::<Vec<_>>().join("\n"))
+    }
 }
 
 /// An error before its file is known: the line, and what is wrong.

@@ -5,11 +5,16 @@ use super::index::DEMOS;
 /// The page for an embed of something that has no page of its own.
 pub const EMBED: &str = "embed.html";
 
+/// Returns the name by which other sites know a lesson: its file without `.md`.
+pub fn name(file: &str) -> &str {
+    file.strip_suffix(".md").unwrap_or(file)
+}
+
 /// Returns the page of a published lesson or demonstration, given its file with or without `.md`.
 pub fn of_lesson(file: &str) -> String {
-    let stem = file.trim_end_matches(".md");
+    let stem = name(file);
     match stem.strip_prefix(DEMOS) {
-        Some(name) => format!("demo-{name}.html"),
+        Some(demo) => format!("demo-{demo}.html"),
         None => format!("lesson-{stem}.html"),
     }
 }

@@ -6,7 +6,7 @@ use crate::console::{self, Parsed};
 use crate::world::{ClientSpec, Input};
 
 use super::condition::{Condition, Query};
-use super::model::{ActionKind, Goal, Lesson, LessonAction, Panel, Part, Step};
+use super::model::{ActionKind, Goal, Lesson, LessonAction, Miss, Panel, Part, Step};
 
 impl Step {
     /// Returns the events the step is about: those of its `show` block, then those that its conditions
@@ -38,6 +38,33 @@ impl Part {
             Self::Goal(goal) => &goal.when,
             Self::Prose(_) | Self::Do(_) | Self::Ask(_) | Self::Code(_) => &[],
         }
+    }
+
+    /// Returns the misses of its goal.
+    pub(super) fn misses(&self) -> &[Miss] {
+        if let Self::Goal(goal) = self { &goal.misses } else { &[] }
+    }
+
+    /// Returns its actions, with those of a goal and of its misses.
+    pub(super) fn actions(&self) -> impl Iterator<Item = &LessonAction> {
+        let own = match self {
+            Self::Do(actions) | Self::Goal(Goal { actions, .. }) => actions.as_slice(),
+            _ => &[],
+        };
+        own.iter().chain(self.misses().iter().flat_map(|miss| &miss.example))
+    }
+
+    /// Returns the conditions that are evaluated while it is under way: its own, and those in its actions.
+    pub(super) fn awaited(&self) -> impl Iterator<Item = &Condition> {
+        self.conditions().iter().chain(self.actions().filter_map(|action| match &action.kind {
+            ActionKind::Await(condition) => Some(condition),
+            _ => None,
+        }))
+    }
+
+    /// Returns these, and the conditions of its misses.
+    pub(super) fn all_conditions(&self) -> impl Iterator<Item = &Condition> {
+        self.awaited().chain(self.misses().iter().flat_map(|miss| &miss.when))
     }
 }
 

@@ -75,13 +75,13 @@ fn complete(
     let end = world.now() + LIMIT;
     loop {
         for input in inputs {
-            budget.admit(&input)?;
             if let Input::Call { client, call } = &input {
                 calls.push(Setup { client: client.clone(), call: call.clone() });
             }
             // An input that is rejected here is rejected again later, where the error is reported.
-            let _ = world.try_apply_input(&input);
+            budget.apply(world, &input)?;
         }
+        budget.admit_commands(session, world)?;
         inputs = session.poll(world);
         if inputs.is_empty()
             && (!session.is_running(world)

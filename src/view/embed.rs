@@ -68,7 +68,7 @@ impl Subject {
     fn attribute(&self) -> (&'static str, String) {
         match self {
             Self::Lesson(file) => {
-                let name = file.trim_end_matches(".md");
+                let name = page::name(file);
                 let demo = name.strip_prefix(DEMOS).map(|demo| ("demo", demo.to_owned()));
                 demo.unwrap_or_else(|| ("lesson", name.to_owned()))
             }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::client::{Behaviour, Client, ClientConfig, Wire};
-use crate::kernel::{EventId, LinkSpec, ProcId, Sim, Span};
+use crate::kernel::{EventId, LinkSpec, ProcId, Sim, Span, Time};
 use crate::server::{LeafRemote, Server, ServerConfig};
 
 use super::{ClientSpec, Cluster, Input, Node, NodeInput, Role, Topology, TopologyError, World};
@@ -14,6 +14,9 @@ const SETTLE: Span = Span::secs(3);
 const SETUP_LIMIT: Span = Span::secs(20);
 /// The time limit for all of them: a world that is never ready would never be shown.
 const SETUPS_LIMIT: Span = Span::secs(300);
+
+/// A function that looks at a world which is being built, and may give a reason to stop.
+type Guard<'a> = &'a mut dyn FnMut(&World) -> Result<(), String>;
 
 impl World {
     /// Builds and starts a world, and runs it until the servers are connected and the setup is done.
@@ -33,23 +36,22 @@ impl World {
         topology: Topology,
         keep_events: Option<usize>,
     ) -> Result<Self, TopologyError> {
-        Self::build(topology, keep_events, u64::MAX)
+        Self::build(topology, keep_events, &mut |_| Ok(()))
     }
 
-    /// Builds the same world as [`Self::new`], or none if that takes more than about this many steps: for
+    /// Builds the same world as [`Self::new`], and shows it to `guard` before every step: for
     /// topologies that cannot be trusted.
     ///
     /// # Errors
-    /// The reason why the topology is not possible.
-    pub fn within(topology: Topology, max_steps: u64) -> Result<Option<Self>, TopologyError> {
-        let world = Self::build(topology, None, max_steps)?;
-        Ok((world.position() < max_steps).then_some(world))
+    /// The first error of the guard, or the reason why the topology is not possible.
+    pub fn guarded(topology: Topology, guard: Guard<'_>) -> Result<Self, TopologyError> {
+        Self::build(topology, None, guard)
     }
 
     fn build(
         topology: Topology,
         keep_events: Option<usize>,
-        max_steps: u64,
+        guard: Guard<'_>,
     ) -> Result<Self, TopologyError> {
         topology.validate()?;
         let default = LinkSpec::latency(Span::micros(200));
@@ -72,19 +74,20 @@ impl World {
         for process in 0..servers {
             world.sim.start(ProcId(process as u32));
         }
-        world.settle(SETTLE, max_steps);
+        world.settle(SETTLE, guard)?;
         for client in &topology.clients {
             world.add_client(client);
         }
-        world.settle(Span::millis(500), max_steps);
+        world.settle(Span::millis(500), guard)?;
         let end = world.now() + SETUPS_LIMIT;
         for setup in &topology.setup {
             let input = Input::Call { client: setup.client.clone(), call: setup.call.clone() };
-            if world.position() < max_steps && world.try_apply_input(&input).is_ok() {
-                world.run_idle(SETUP_LIMIT.min(end.since(world.now())));
+            if world.try_apply_input(&input).is_ok() {
+                let end = end.min(world.now() + SETUP_LIMIT);
+                while world.open_ops() > 0 && world.step_before(end, guard)? {}
             }
         }
-        world.settle(Span::millis(500), max_steps);
+        world.settle(Span::millis(500), guard)?;
         // Subscribers and workers are ready before the first message is published.
         let publishes =
             |spec: &&ClientSpec| matches!(spec.behaviour, Some(Behaviour::Publisher(_)));
@@ -92,7 +95,7 @@ impl World {
             world.start_behaviour(client);
         }
         if topology.clients.iter().any(|spec| spec.behaviour.is_some()) {
-            world.settle(Span::millis(500), max_steps);
+            world.settle(Span::millis(500), guard)?;
         }
         for client in topology.clients.iter().filter(publishes) {
             world.start_behaviour(client);
@@ -101,15 +104,18 @@ impl World {
         Ok(world)
     }
 
-    /// Runs for some time, but not beyond a position.
-    fn settle(&mut self, span: Span, max_steps: u64) {
+    /// Runs for some time.
+    fn settle(&mut self, span: Span, guard: Guard<'_>) -> Result<(), TopologyError> {
         let end = self.now() + span;
-        while self.next_at().is_some_and(|next| next <= end) && self.step() {
-            if self.position() >= max_steps {
-                return;
-            }
-        }
+        while self.step_before(end, guard)? {}
         self.sim.idle_until(end);
+        Ok(())
+    }
+
+    /// Takes the next step unless it comes after `end`, and returns whether it does.
+    fn step_before(&mut self, end: Time, guard: Guard<'_>) -> Result<bool, TopologyError> {
+        guard(self).map_err(TopologyError::Number)?;
+        Ok(self.next_at().is_some_and(|next| next <= end) && self.step())
     }
 
     /// Starts the behaviour of a client, if it has one.

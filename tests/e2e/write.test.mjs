@@ -146,7 +146,7 @@ journey("the check of an endless lesson can be stopped, and ends", "embed.html?e
     }, fragment(ENDLESS));
     await page.getByText("You stopped the check").waitFor();
     await page.evaluate((hash) => (location.hash = hash), fragment(`${ENDLESS}\n`));
-    await page.getByText(/cannot be played\. Line \d+: this does not end/).waitFor();
+    await page.getByText(/cannot be played\. Line \d+: the lesson does not end/).waitFor();
   });
 
 journey("the tab Embed gives the HTML of what its preview shows", "?scene=work-queue", async (page) => {

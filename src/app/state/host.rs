@@ -121,9 +121,9 @@ impl Connection {
         };
         match opening {
             Opening::File(file) => open_lesson(catalog::lesson(&file).await?, None),
-            Opening::Markdown(text) => {
+            Opening::Markdown(text, step) => {
                 let before = loader.error.get_untracked();
-                loader.open_markdown(text);
+                loader.open_third_party(text, step, None);
                 let opened = self.loaded().await;
                 // A frame that has something to show goes on with it. A blank one shows the refusal.
                 if !self.is_blank.get_value() {

@@ -128,23 +128,17 @@ impl LessonLoader {
         is_shown.then(|| self.third_party.get()).flatten()
     }
 
-    /// Checks a third-party lesson, then opens it. If it cannot be played, `error` says why, and the page
-    /// stays as it is.
-    pub(crate) fn open_markdown(self, text: String) {
-        self.open_third_party(text, 0, None);
-    }
-
-    /// Does the same for the lesson in the fragment of an address.
+    /// Opens the third-party lesson in the fragment of an address.
     fn open_fragment(self, fragment: &str, saved: Option<SavedLesson>) {
         match third_party::link::decode(fragment) {
-            Ok((text, 0)) if saved.is_none() => self.open_markdown(text),
             Ok((text, step)) => self.open_third_party(text, step, saved),
             Err(why) => self.error.set(Some(why)),
         }
     }
 
-    /// Does the same, and opens it as it was saved, or else at a step.
-    fn open_third_party(self, text: String, step: usize, saved: Option<SavedLesson>) {
+    /// Checks a third-party lesson, then opens it as it was saved, or else at a step. If it cannot be played,
+    /// `error` says why, and the page stays as it is.
+    pub(crate) fn open_third_party(self, text: String, step: usize, saved: Option<SavedLesson>) {
         self.loading.set(true);
         self.error.set(None);
         self.reviewer.start(text.clone(), Audience::Learner, move |verdict| {

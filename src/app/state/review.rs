@@ -36,7 +36,8 @@ impl Reviewer {
         let number = self.started.get_value();
         self.percent.set(Some(0));
         spawn_local(async move {
-            let mut review = Review::new(&text, audience);
+            // Building the world and opening the lesson take longest, so each has a turn of its own.
+            let (mut running, mut is_over) = (None, false);
             loop {
                 TimeoutFuture::new(0).await;
                 if self.started.try_get_value() != Some(number) {
@@ -45,11 +46,17 @@ impl Reviewer {
                 if self.percent.get_untracked().is_none() {
                     return done(None);
                 }
-                if !run_slice(&mut review) {
-                    self.percent.set(None);
-                    return done(Some(review.finish()));
+                match &mut running {
+                    None => running = Some(Review::new(&text, audience)),
+                    Some(review) if !is_over => {
+                        is_over = !run_slice(review);
+                        self.percent.set(Some(review.percent()));
+                    }
+                    Some(_) => {
+                        self.percent.set(None);
+                        return done(running.map(Review::finish));
+                    }
                 }
-                self.percent.set(Some(review.percent()));
             }
         });
     }

@@ -116,7 +116,7 @@ impl Op {
     }
 
     /// Returns the chunk size in bytes for an object to put.
-    pub(in crate::client) fn chunk_size(&self) -> u32 {
+    pub fn chunk_size(&self) -> u32 {
         let size = self.meta.as_ref().and_then(|meta| meta.max_chunk_size);
         // Go's client treats 0 as the default.
         size.filter(|size| *size > 0 || self.dialect == Dialect::Python).unwrap_or(CHUNK_SIZE)

@@ -114,6 +114,15 @@ impl Session {
         })
     }
 
+    /// Returns the commands that have not ended, each with the number of its calls so far. Every poll runs
+    /// their scripts again from the beginning.
+    pub fn unfinished(&self) -> impl Iterator<Item = (&Entry, usize)> {
+        self.entries.iter().filter_map(|entry| match &entry.what {
+            EntryKind::Script { ops, finished: None, .. } => Some((entry, ops.len())),
+            _ => None,
+        })
+    }
+
     /// Returns the output of an entry in this state of the world.
     pub fn render(&self, entry: &Entry, world: &World) -> Output {
         if !entry.is_visible_at(world.position()) {

@@ -8,6 +8,7 @@
 mod attributes;
 mod bucket;
 mod context;
+mod cost;
 mod events;
 mod facts;
 mod lookup;
@@ -23,11 +24,15 @@ use crate::world::{AmbiguousName, World};
 
 pub use attributes::{ATTRIBUTES, Attribute, SelectorKind};
 pub use context::{Context, ViewedItem};
+pub(super) use cost::Extent;
 pub use events::EVENTS;
 pub use facts::facts;
 pub use query::Query;
 pub use selector::{MessagePosition, Property, Selector};
 pub use value::{Kind, Operator, Value};
+
+/// The most values that an explanation names: a wildcard may match thousands of things.
+const MAX_VALUES: usize = 10;
 
 /// The right side of a comparison.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -117,8 +122,12 @@ impl Condition {
         if tests.is_empty() {
             return "there is none".to_owned();
         }
-        let seen: Vec<String> =
-            tests.iter().map(|test| test.describe_values(world, context)).collect();
+        let named = tests.iter().take(MAX_VALUES);
+        let mut seen: Vec<String> =
+            named.map(|test| test.describe_values(world, context)).collect();
+        if tests.len() > MAX_VALUES {
+            seen.push(format!("and {} more", tests.len() - MAX_VALUES));
+        }
         seen.join(", ")
     }
 

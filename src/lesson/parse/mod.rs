@@ -7,33 +7,43 @@ mod front_matter;
 mod snippet;
 mod steps;
 
-use crate::lesson::error::{LessonError, ParseResult};
+use crate::lesson::error::{LessonError, LineError};
 use crate::lesson::model::Lesson;
 
 /// A line and its number.
 pub(super) type Line<'a> = (u32, &'a str);
 
+/// The most errors that are listed. A text that is no lesson at all has one in every paragraph.
+const MAX_ERRORS: usize = 20;
+
 impl Lesson {
     /// Parses a lesson. `file` is only for error messages.
     ///
     /// # Errors
-    /// The first error, with its line and what would be right.
+    /// The first error of the front matter, and of each paragraph and block.
     pub fn parse(file: &str, text: &str) -> Result<Self, LessonError> {
-        read(file, text).map_err(|(line, what)| LessonError { file: file.to_owned(), line, what })
+        read(file, text).map_err(|mut errors| {
+            errors.truncate(MAX_ERRORS);
+            LessonError { file: file.to_owned(), errors }
+        })
     }
 }
 
-fn read(file: &str, text: &str) -> ParseResult<Lesson> {
-    let lines: Vec<Line<'_>> =
-        text.lines().enumerate().map(|(n, line)| (n as u32 + 1, line.trim_end())).collect();
-    let Some((&(1, "---"), rest)) = lines.split_first() else {
-        return Err((1, "a lesson begins with --- and its title, summary, topology …".to_owned()));
+fn read(file: &str, text: &str) -> Result<Lesson, Vec<LineError>> {
+    let lines: Vec<Line<'_>> = (1..).zip(text.lines().map(str::trim_end)).collect();
+    let wrong = |what: &str| Err(vec![(1, what.to_owned())]);
+    let Some((&(_, "---"), rest)) = lines.split_first() else {
+        return wrong("a lesson begins with --- and its title, summary, topology …");
     };
     let Some(end) = rest.iter().position(|(_, line)| *line == "---") else {
-        return Err((1, "the front matter is not closed with ---".to_owned()));
+        return wrong("the front matter is not closed with ---");
     };
-    let front = front_matter::read(file, &rest[..end])?;
-    Ok(Lesson { steps: steps::read(&rest[end + 1..])?, ..front })
+    match (front_matter::read(file, &rest[..end]), steps::read(&rest[end + 1..])) {
+        (Ok(front), Ok(steps)) => Ok(Lesson { steps, ..front }),
+        (front, steps) => {
+            Err(front.err().into_iter().chain(steps.err().unwrap_or_default()).collect())
+        }
+    }
 }
 
 #[cfg(test)]

@@ -246,3 +246,21 @@ fn what_is_wrong_is_told_with_file_and_line_and_what_would_be_right() {
     let text = Lesson::parse("a.md", open).map_or_else(|why| why.to_string(), |_| String::new());
     assert!(text.contains(":59: the block is not closed"), "{text}");
 }
+
+#[test]
+fn each_paragraph_and_block_has_its_own_error() {
+    let mistakes = [
+        ("order: 3", "order: x"),
+        ("Some **", "![a *b*](c) **"),
+        ("nats pub orders.new hello", "nats pud"),
+        ("## Second", "### Second"),
+        ("```check", "```chek"),
+    ];
+    let text = mistakes.iter().fold(GOOD.to_owned(), |text, (old, new)| text.replacen(old, new, 1));
+    let lines = |text: &str| -> Vec<u32> {
+        Lesson::parse("a.md", text).unwrap_err().errors.iter().map(|(line, _)| *line).collect()
+    };
+    assert_eq!(lines(&text), [4, 21, 37, 46, 55]);
+    assert_eq!(lines(&GOOD.replace("## First", "First")), [19], "one mistake is one error");
+    assert_eq!(lines(&format!("{GOOD}{}", "\n> a\n".repeat(99))).len(), MAX_ERRORS);
+}

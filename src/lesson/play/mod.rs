@@ -182,6 +182,7 @@ impl Playthrough {
     /// and after everything the learner does; the returned inputs must be given to the world.
     pub fn poll(&mut self, world: &World) -> PollResult {
         if let Some(waiting) = self.still_waits(world) {
+            self.looked = Some((world.sim().trace().len(), waiting));
             return PollResult::Wait(waiting);
         }
         let waiting = loop {
@@ -296,24 +297,21 @@ impl Playthrough {
         Some(WaitReason::Stuck)
     }
 
-    /// Returns the reason for waiting if nothing has happened that could change it.
-    fn still_waits(&mut self, world: &World) -> Option<WaitReason> {
+    /// Returns the reason for waiting if nothing has happened that could change it. Otherwise, a poll
+    /// evaluates conditions and running commands.
+    pub(super) fn still_waits(&self, world: &World) -> Option<WaitReason> {
         let (events, waiting) = self.looked?;
         if self.spreads_until.is_some() || self.wakes.is_some_and(|at| at <= world.now()) {
             return None;
         }
-        let trace = world.sim().trace();
         let stirs = |kind: &EventKind<_>| {
             !matches!(
                 kind,
                 EventKind::Sent { .. } | EventKind::Arrived { .. } | EventKind::Timer(_)
             )
         };
-        if trace.since(EventId(events)).any(|event| stirs(&event.kind)) {
-            return None;
-        }
-        self.looked = Some((trace.len(), waiting));
-        Some(waiting)
+        let mut since = world.sim().trace().since(EventId(events));
+        (!since.any(|event| stirs(&event.kind))).then_some(waiting)
     }
 
     /// Returns the time at which to poll the lesson even if nothing happens before.

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::lesson::index::DEMOS;
 use crate::lesson::link::{Link, LinkError, SceneRef};
-use crate::lesson::third_party;
+use crate::lesson::{page, third_party};
 use crate::world::{World, scenes};
 
 use super::player::Player;
@@ -109,13 +109,13 @@ pub struct Score {
     pub of: usize,
 }
 
-/// What it takes to show a [`Content`].
+/// A [`Content`], as far as it can be prepared without the browser.
 #[derive(Debug)]
 pub enum Opening {
     /// The lesson in this file, which has yet to be fetched.
     File(String),
-    /// A third-party lesson, which has yet to be checked.
-    Markdown(String),
+    /// A third-party lesson, which has yet to be checked, and the index of the step at which it opens.
+    Markdown(String, usize),
     /// A world. A link may also lead into a lesson or to a what-if.
     World(SceneRef, Box<Player>, Option<Box<Link>>),
 }
@@ -136,11 +136,11 @@ impl Content {
     /// # Errors
     /// The scene is unknown, or the link cannot be opened.
     pub fn prepare(self) -> Result<Opening, String> {
-        let file = |name: &str| format!("{}.md", name.trim_end_matches(".md"));
+        let file = |name: &str| format!("{}.md", page::name(name));
         match self {
             Self::Lesson(name) => Ok(Opening::File(file(&name))),
             Self::Demo(name) => Ok(Opening::File(format!("{DEMOS}{}", file(&name)))),
-            Self::Markdown(text) => Ok(Opening::Markdown(text)),
+            Self::Markdown(text) => Ok(Opening::Markdown(text, 0)),
             Self::Scene(name) => {
                 let topology = scenes::named(&name).ok_or_else(|| scenes::unknown(&name))?;
                 let world = World::new(topology).map_err(|why| why.to_string())?;
@@ -148,8 +148,8 @@ impl Content {
             }
             Self::Link(address) => {
                 if let Some(start) = address.find(third_party::link::PREFIX) {
-                    let (text, _) = third_party::link::decode(&address[start..])?;
-                    return Ok(Opening::Markdown(text));
+                    let (text, step) = third_party::link::decode(&address[start..])?;
+                    return Ok(Opening::Markdown(text, step));
                 }
                 let broken = |why: LinkError| format!("The link cannot be opened: {why}.");
                 let text = address.rsplit("s=").next().unwrap_or_default();

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::lesson::link::SceneRef;
-use crate::lesson::{Playthrough, WaitReason};
+use crate::lesson::{Playthrough, WaitReason, page};
 use crate::view::player::Player;
 
 use super::state::{self, Answers};
 use super::{Report, Score};
 
-/// What the host has heard of the lesson that is shown.
+/// The learner's progress in the lesson that is shown, as far as the host has heard of it.
 #[derive(Debug, Default)]
 pub struct Reporter {
     /// The lesson's file.
@@ -39,14 +39,14 @@ impl Reporter {
         }
     }
 
-    /// Returns what has happened since the last call. Call it after every command and tick.
+    /// Returns the reports of all that has happened since the last call. Call it after every command and tick.
     pub fn follow(&mut self, player: &Player) -> Vec<Report> {
         let Some(play) = player.playthrough() else { return Vec::new() };
         let lesson = play.lesson();
         if self.file.as_ref() != Some(&lesson.file) {
             *self = Self::new(play, Answers::new());
         }
-        let name = || lesson.file.trim_end_matches(".md").to_owned();
+        let name = || page::name(&lesson.file).to_owned();
         let verdicts: BTreeMap<_, _> = play.verdicts().collect();
         for (&question, &correct) in &verdicts {
             if !self.answered.contains(&question) && !self.answers.contains_key(&question) {

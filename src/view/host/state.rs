@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::lesson::link::{Link, SceneRef, pack, unpack};
-use crate::lesson::{Lesson, Playthrough};
+use crate::lesson::{Lesson, Playthrough, page};
 use crate::view::player::command::{LessonCommand, PlayerCommand};
 use crate::view::player::{Player, SavedLesson};
 
@@ -28,7 +28,7 @@ enum State {
         step: usize,
         /// The first answer to each question, if it has one.
         answers: Vec<Option<bool>>,
-        /// What the learner has done in the lesson's world, if there is room for it.
+        /// The learner's actions in the lesson's world, if there is room for them.
         saved: Option<SavedLesson>,
     },
     /// The text of a link.
@@ -94,7 +94,7 @@ pub(super) fn restore(
             Ok((at_step(lesson, step, saved.as_ref())?, answers))
         }
         (Some(State::Lesson { file, .. }), _) => {
-            Err(other(&format!("the lesson {:?}", file.trim_end_matches(".md"))))
+            Err(other(&format!("the lesson {:?}", page::name(&file))))
         }
         (Some(State::Scene(link)), lesson) => {
             let link = Link::decode(&link).map_err(|_| DAMAGED)?;

@@ -229,14 +229,14 @@ fn each_kind_of_content_opens_or_says_why_not() {
     };
     assert!(matches!(open("lesson", "3-a"), Ok(Opening::File(file)) if file == "3-a.md"));
     assert!(matches!(open("demo", "b.md"), Ok(Opening::File(file)) if file == "demos/b.md"));
-    assert!(matches!(open("markdown", "c"), Ok(Opening::Markdown(_))));
+    assert!(matches!(open("markdown", "c"), Ok(Opening::Markdown(_, 0))));
     let Embed { scene, player, .. } = Embed::of_scene("one-order");
     let link = player.link(scene).encode();
     for before in ["", "https://example.org/?panels=none#s=", "./?s="] {
         assert!(matches!(open("link", &format!("{before}{link}")), Ok(Opening::World(..))));
     }
-    let own = format!("./{}", third_party::link::encode("d", 0));
-    assert!(matches!(open("link", &own), Ok(Opening::Markdown(text)) if text == "d"));
+    let own = format!("./{}", third_party::link::encode("d", 2));
+    assert!(matches!(open("link", &own), Ok(Opening::Markdown(text, 2)) if text == "d"));
     assert!(open("link", "3.AAAA").unwrap_err().contains("damaged"));
     assert!(open("scene", "nowhere").unwrap_err().contains("one-order"));
     assert!(open("film", "x").unwrap_err().contains("markdown"));

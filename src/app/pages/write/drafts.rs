@@ -114,19 +114,20 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
         input.set_value("");
     };
     let earlier = Memo::new(move |_| store.drafts.read().earlier.clone());
-    let chosen = RwSignal::new(String::new());
+    let chosen = RwSignal::new(0_usize);
     // A button of its own, because the arrow keys change a list at once.
     let bring_back = move |_| {
-        let place = chosen.get_untracked().parse().unwrap_or(0_usize);
-        if let Some(text) = earlier.get_untracked().get(place) {
+        if let Some(text) = earlier.get_untracked().get(chosen.get_untracked()) {
             store.replace(text, "the earlier draft");
-            chosen.set(String::new());
+            chosen.set(0);
         }
     };
+    let choose =
+        move |event: web_sys::Event| chosen.set(event_target_value(&event).parse().unwrap_or(0));
     let options = move || {
         let option = |(place, text): (usize, &String)| {
             let name = format!("{} ({} lines)", write::title(text), text.lines().count());
-            let is_chosen = move || chosen.get().parse().unwrap_or(0_usize) == place;
+            let is_chosen = move || chosen.get() == place;
             view! { <option value=place.to_string() prop:selected=is_chosen>{name}</option> }
         };
         earlier.read().iter().enumerate().map(option).collect_view()
@@ -144,7 +145,7 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
             <span class="write__earlier" hidden=move || earlier.read().is_empty()>
                 <label>
                     "Earlier drafts "
-                    <select on:change=move |event| chosen.set(event_target_value(&event))>{options}</select>
+                    <select on:change=choose>{options}</select>
                 </label>
                 <button type="button" class="btn" on:click=bring_back>"Bring it back"</button>
             </span>

@@ -49,10 +49,8 @@ pub(super) fn WritePage(
     let playable = RwSignal::new(None::<String>);
     let check = move |text: String| {
         reviewer.start(text.clone(), Audience::Author, move |found| {
-            let caret = field.get_untracked().and_then(|field| field.selection_start().ok()?);
-            let is_typing =
-                field.get_untracked().is_some_and(|field| field.matches(":focus") == Ok(true));
-            let caret = caret.filter(|_| is_typing).unwrap_or(0);
+            let focused = field.get_untracked().filter(|field| field.matches(":focus") == Ok(true));
+            let caret = focused.and_then(|field| field.selection_start().ok()?).unwrap_or(0);
             if let Some(step) = found.as_ref().and_then(|found| write::step_at(found, &text, caret))
             {
                 playable.set(Some(link::encode(&text, step)));
