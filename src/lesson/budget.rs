@@ -20,7 +20,7 @@ use super::play::{Playthrough, PollResult};
 /// The most messages that one command of a third-party lesson may publish.
 const MAX_MESSAGES: u64 = 500;
 /// The most bytes that it may publish.
-const MAX_COMMAND_BYTES: u64 = 16 << 20;
+const MAX_COMMAND_BYTES: u64 = 8 << 20;
 /// The most servers and apps in the world of such a lesson.
 const MAX_PROCESSES: usize = 60;
 /// The most streams in it.
@@ -45,7 +45,7 @@ pub(super) struct Limits {
     part: &'static str,
     /// The events of the simulator.
     events: u64,
-    /// The bytes sent over all links.
+    /// The bytes sent over all links. Those of objects are hashed: 10 to 60 ms per MiB in a browser.
     sent: u64,
     /// The work of conditions and commands, in the unit of [`Extent`].
     reads: u64,
@@ -54,16 +54,16 @@ pub(super) struct Limits {
 impl Limits {
     /// Those for building its world, or for typing its setup.
     pub(super) const START: Self =
-        Self { part: "the setup", events: 20_000, sent: 16 << 20, reads: 10_000_000 };
+        Self { part: "the setup", events: 20_000, sent: 8 << 20, reads: 10_000_000 };
     /// Those for all its steps.
     pub(super) const LESSON: Self =
-        Self { part: "the lesson", events: 60_000, sent: 64 << 20, reads: 30_000_000 };
+        Self { part: "the lesson", events: 60_000, sent: 24 << 20, reads: 30_000_000 };
     /// Those for the examples of all its misses.
     pub(super) const MISSES: Self =
-        Self { part: "trying the misses", events: 200_000, ..Self::LESSON };
+        Self { part: "trying the misses", events: 200_000, sent: 64 << 20, ..Self::LESSON };
     /// Those for the seconds that a learner lets pass at the end of a step.
     pub(super) const PAUSE: Self =
-        Self { part: "a pause after this step", sent: 32 << 20, ..Self::START };
+        Self { part: "a pause after this step", sent: 16 << 20, ..Self::START };
 }
 
 /// The most events in a lesson of this repository: far more than any of them needs.
@@ -77,6 +77,8 @@ pub(super) struct Budget {
     is_strict: bool,
     events: u64,
     sent: u64,
+    /// The bytes that commands have published. An app that is cut off keeps them, but sends nothing.
+    published: u64,
     reads: u64,
     /// For each step, the most that all its conditions have cost together. One poll may evaluate them all.
     reserved: BTreeMap<usize, u64>,
@@ -90,7 +92,15 @@ impl Budget {
 
     /// Returns the budget for a part of a third-party lesson.
     pub(super) const fn strict(limits: Limits) -> Self {
-        Self { limits, is_strict: true, events: 0, sent: 0, reads: 0, reserved: BTreeMap::new() }
+        Self {
+            limits,
+            is_strict: true,
+            events: 0,
+            sent: 0,
+            published: 0,
+            reads: 0,
+            reserved: BTreeMap::new(),
+        }
     }
 
     /// Does what [`World::new`] does, and counts the work.
@@ -157,8 +167,7 @@ impl Budget {
         if messages > MAX_MESSAGES {
             return Err(format!("a command can publish {MAX_MESSAGES} messages, not {messages}"));
         }
-        // An app that is paused or cut off sends nothing, but keeps all this.
-        self.sent += bytes;
+        self.published += bytes;
         Ok(())
     }
 
@@ -226,7 +235,7 @@ impl Budget {
                 self.sent += frame.wire_len();
             }
         }
-        if self.sent > sent {
+        if self.sent.max(self.published) > sent {
             return Err(format!("{part} sends more than {} MiB; use smaller messages", sent >> 20));
         }
         check_processes(world.sim().slots().len())

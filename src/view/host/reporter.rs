@@ -39,7 +39,7 @@ impl Reporter {
         }
     }
 
-    /// Returns the reports of all that has happened since the last call. Call it after every command and tick.
+    /// Returns the reports since the last call. Call it after every command and tick.
     pub fn follow(&mut self, player: &Player) -> Vec<Report> {
         let Some(play) = player.playthrough() else { return Vec::new() };
         let lesson = play.lesson();
