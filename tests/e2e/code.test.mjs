@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { accessibilityFindings, started } from "./support/browser.mjs";
 import { output, rest, select, stageFor, type } from "./support/page.mjs";
-import { appears } from "./support/wait.mjs";
 
 const journey = stageFor({ before, after });
 
@@ -35,8 +34,8 @@ journey("the inspector shows the calls for what is selected, in any language", a
     const writeText = async (text) => (window.copied = text);
     Object.defineProperty(navigator, "clipboard", { value: { writeText } });
   });
-  const copy = () => calls(page).getByRole("button", { name: "Copy the program" }).click();
-  await appears(page, '[data-testid="calls"] [role=status]', copy, { text: "Copied" });
+  await calls(page).getByRole("button", { name: "Copy the program" }).click();
+  await calls(page).getByText("Copied").waitFor();
   const copied = await page.evaluate(() => window.copied);
   assert.match(copied, /^\/\/ cargo add async-nats[^]*async fn main\(\)[^]*"ORDERS"/);
 
