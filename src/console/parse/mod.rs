@@ -172,7 +172,10 @@ impl Parser {
         if ABSENT_FLAGS.contains(&name) {
             return Err(UsageError::Absent { what: format!("--{name}"), instead: "" });
         }
-        let near = nearest(name, self.reachable().map(|flag| flag.name));
+        let known = || self.reachable().map(|flag| flag.name);
+        // Many flags abbreviate this word.
+        let near =
+            nearest(name, known()).or_else(|| nearest(&name.replace("message", "msg"), known()));
         Err(UsageError::UnknownFlag {
             flag: format!("--{name}"),
             long: true,

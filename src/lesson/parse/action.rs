@@ -50,7 +50,14 @@ pub(super) fn typed(
     // The lesson does not wait for a line that ends with &.
     match console::parse(line.strip_suffix(" &").unwrap_or(line)) {
         Err(why) => {
-            let hint = why.hint().map(|hint| format!(" ({hint})")).unwrap_or_default();
+            // The hint is written for someone who sits at a console.
+            let hint = why.hint().map(|hint| match hint.strip_prefix("See ") {
+                Some(help) => {
+                    format!(" (For help, open the Console of the preview and type {help})")
+                }
+                None => format!(" ({hint})"),
+            });
+            let hint = hint.unwrap_or_default();
             return Err((number, format!("{why}{hint}")));
         }
         Ok(console::Parsed::Run(_)) => {}

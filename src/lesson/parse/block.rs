@@ -161,7 +161,12 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
         return Err(missing("two choices: - [x] 2 and - [ ] 3"));
     }
     let expected = expected.ok_or_else(|| missing("choice marked - [x]"))?;
-    let answer = answer.ok_or_else(|| missing("answer: QUERY"))?;
+    let answer = answer.ok_or_else(|| {
+        missing(
+            "answer line. The simulator checks the choice that you have marked, so add a line that says \
+             what to look up, such as \"answer: stream ORDERS messages\"",
+        )
+    })?;
     let choice = |(value, label)| Choice { value: Value::of_kind(value, answer.kind()), label };
     let choices: Vec<Choice> = choices.into_iter().map(choice).collect();
     let same = |(n, choice): (usize, &Choice)| choices[..n].iter().any(|c| c.value == choice.value);
@@ -207,10 +212,15 @@ fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
         return Err(missing("task to read"));
     }
     if when.is_empty() {
-        return Err(missing("when: CONDITION"));
+        return Err(missing(
+            "when line. Add one that says when the task is done, such as \"when: server n2 state == down\"",
+        ));
     }
     if actions.is_empty() {
-        return Err(missing("do: run …, which does it for the learner"));
+        return Err(missing(
+            "do line. Add your solution, such as \"do: run nats pub orders.new hello\": the check plays \
+             it, and so can a learner who is stuck",
+        ));
     }
     let task = prose::parse_inline(&task, number)?;
     Ok(Part::Goal(Goal { task, when, hint, actions, within, misses }))
