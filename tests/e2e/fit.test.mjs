@@ -145,7 +145,7 @@ journey("the text before a question can be read to its end, and the answer stays
   }
   await press(page, ".ask.open .choice");
   await toPress(page);
-  assert.deepEqual(await page.evaluate(misfits, [".verdict", ".caption"]), []);
+  assert.deepEqual(await page.evaluate(misfits, [".verdict", ".caption__text"]), []);
 }, embed("lesson=20-putting-it-all-together"));
 
 journey("in a frame that is too low for a question, a button leads to its choices", async (page) => {

@@ -41,6 +41,9 @@ pub(super) fn Text(
         }
     };
     use_resize_observer(column, move |_, _| request_animation_frame(look));
+    // Pinning moves the question, and with it what is below the edge.
+    let is_pinned = Memo::new(move |_| pinned.get().is_some());
+    Effect::watch(move || is_pinned.get(), move |_, _, _| request_animation_frame(look), false);
     let has_more = Memo::new(move |_| below.get().is_some());
     let hides_task = Memo::new(move |_| below.get() == Some(Below::Task));
     let page_down =
@@ -80,7 +83,7 @@ pub(super) fn Text(
     view! {
         <section
             class="text"
-            class:pinned=move || pinned.get().is_some()
+            class:pinned=is_pinned
             style=("--question", move || format!("{}px", pinned.get().unwrap_or(0.0)))
             aria-label="Lesson"
         >
