@@ -53,8 +53,8 @@ test("an author's lesson in a page of another site gets its tick in Firefox", ()
   return visit(course.origin.replace("127.0.0.1", "localhost"), async (page) => {
     const frame = await page.waitForFrame((one) => one.url().includes("embed=1"));
     await start(frame);
-    await page.waitForSelector("#done[hidden]");
+    await page.waitForSelector("wind-tunnel >>> [role=status]:empty");
     await learn(frame);
-    await page.waitForSelector("#done", { visible: true });
+    await page.waitForSelector("wind-tunnel >>> ::-p-text(Lesson completed)", { visible: true });
   });
 });
