@@ -33,6 +33,17 @@ async function open(query = "", options = {}) {
   return opened;
 }
 
+test("the header fits at every width, and leads to writing a lesson", async () => {
+  const { page, close } = await open();
+  for (const width of [360, 700, 701, 960, 961]) {
+    await page.setViewportSize({ width, height: 720 });
+    assert.equal(await page.locator(".header").evaluate((header) => header.scrollWidth), width);
+  }
+  await page.getByRole("navigation").getByRole("link", { name: "Write a lesson" }).click();
+  await page.getByRole("heading", { name: "Write a lesson" }).waitFor();
+  await close();
+});
+
 test("an order is published on the start page, and seen on its way", async () => {
   const { page, problems, close } = await open();
   await page.getByRole("heading", { name: "See JetStream flow." }).waitFor();
