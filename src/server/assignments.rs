@@ -150,7 +150,9 @@ impl Server {
                     &(Arc::clone(stream), Arc::clone(consumer)),
                     RemovalReason::Deleted,
                 );
-                self.sweep(cx, stream);
+                self.with_led_stream(cx, stream, |led, cx, cluster, effects| {
+                    led.sweep_unwanted(cx, cluster, 0, effects);
+                });
                 if let Some(requester) = requester.as_ref().filter(|_| confirms) {
                     let endpoint =
                         Endpoint::Consumer { stream, call: ConsumerCall::Delete(consumer) };

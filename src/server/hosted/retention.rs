@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::jetstream::store::StoredMessage;
 use crate::jetstream::stream::StreamCommand;
 use crate::kernel::{Span, Time};
-use crate::nats::api::Retention;
+use crate::nats::api::{AckPolicy, Retention};
 use crate::server::cluster::Cluster;
 use crate::server::{Context, Timer};
 
@@ -70,14 +70,22 @@ impl LedStream<'_> {
         }
         // In a work queue, messages without a consumer wait for one.
         let waits = self.stream.config().retention == Retention::WorkQueue;
-        let unneeded = self.stream.store().iter_from(0).filter(|message| {
-            (!waits || is_wanted_by(&self.consumers, &message.subject)) && !self.needs(message)
-        });
+        // So do those that only a mirror or source has taken, as their worker may have been deleted. But the
+        // new leader of a group cannot tell them from those that the previous one was about to remove.
+        let counts = |hosted: &&HostedConsumer| {
+            self.group.is_some() || hosted.consumer.config().ack_policy != AckPolicy::FlowControl
+        };
+        let is_taken = |subject: &str| {
+            self.consumers.values().filter(counts).any(|hosted| hosted.consumer.matches(subject))
+        };
+        let messages = self.stream.store().iter_from(0);
+        let unneeded = messages
+            .filter(|message| (!waits || is_taken(&message.subject)) && !self.needs(message));
         self.remove(unneeded.map(|message| message.seq).collect(), effects);
     }
 
-    /// Removes messages that no consumer needs any more, from this sequence on, after a consumer's filters
-    /// changed. Only for interest retention.
+    /// Removes messages that no consumer needs any more, from this sequence on, after a consumer was deleted
+    /// or its filters changed. Only for interest retention: a work queue keeps them for the next worker.
     pub(crate) fn sweep_unwanted(
         &self,
         cx: &mut Context<'_>,
