@@ -60,9 +60,6 @@ pub fn normalise(
     if config.mirror.is_some() {
         check_mirror(&config)?;
     } else {
-        if config.mirror_direct {
-            return wrong("stream has no mirror but does have mirror direct");
-        }
         check_sources(&config)?;
     }
     check_origins(&mut config, known)?;

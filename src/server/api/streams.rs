@@ -52,6 +52,11 @@ impl Call<'_> {
             let why = "stream configuration for create can not be sealed";
             return Err(ApiError::invalid_config(why));
         }
+        // An update may leave it set, as it does when it promotes a mirror.
+        if request.config.mirror_direct && request.config.mirror.is_none() {
+            let why = "stream has no mirror but does have mirror direct";
+            return Err(ApiError::invalid_config(why));
+        }
         let config = self.normalised(request)?;
         if let Some(existing) = self.cluster.assignments.get(name) {
             if *existing.config != config {

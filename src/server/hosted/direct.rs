@@ -98,7 +98,7 @@ impl HostedStream {
     pub(super) fn may_offer_more(&self) -> bool {
         let config = self.stream.config();
         let own = if config.allow_direct { 2 } else { 0 };
-        config.mirror_direct && self.offers.len() <= own
+        config.mirror.is_some() && config.mirror_direct && self.offers.len() <= own
     }
 
     /// Sets the timer to check whether the replica has caught up and can answer direct gets. Called when
