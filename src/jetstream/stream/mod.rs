@@ -50,7 +50,7 @@ pub use leader::Leader;
 pub use publish::{Arrival, PublishDecision};
 pub use store::ROLLUP;
 pub use update::{check_consumer_limits, check_update};
-pub use validate::{Limits, normalise};
+pub use validate::{Limits, normalise, normalise_update};
 pub use validate_sources::{ConfigLookup, check_filters};
 
 /// A command that changes a stream after its creation.

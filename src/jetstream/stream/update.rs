@@ -2,13 +2,20 @@
 
 use crate::nats::api::{ApiError, ConsumerConfig, ConsumerLimits, Retention, StreamConfig};
 
+use super::validate::{Limits, check_replicas, check_resources};
+
 /// Checks the change from one normalised configuration to another. If it seals the stream, the result also
 /// denies everything that would change it, as in the server.
 ///
 /// # Errors
-/// The first setting that cannot be changed.
-pub fn check_update(old: &StreamConfig, new: StreamConfig) -> Result<StreamConfig, ApiError> {
+/// The first setting that cannot be changed, or that is beyond the server's `limits`.
+pub fn check_update(
+    old: &StreamConfig,
+    new: StreamConfig,
+    limits: Limits,
+) -> Result<StreamConfig, ApiError> {
     let wrong = |why: &str| Err(ApiError::invalid_config(why));
+    check_replicas(&new, limits)?;
     if new.storage != old.storage {
         return wrong("stream configuration update can not change storage type");
     }
@@ -43,6 +50,7 @@ pub fn check_update(old: &StreamConfig, new: StreamConfig) -> Result<StreamConfi
     if old.persist_mode != new.persist_mode {
         return wrong("stream configuration update can not change persist mode");
     }
+    check_resources(&new, limits)?;
     let mut new = new;
     if new.sealed {
         new.max_age = 0;

@@ -28,7 +28,7 @@ pub struct Limits {
     pub storage: i64,
 }
 
-/// Checks a configuration and fills in defaults; `known` are the other streams.
+/// Checks the configuration of a new stream and fills in defaults; `known` are the other streams.
 ///
 /// # Errors
 /// The first error.
@@ -37,10 +37,25 @@ pub fn normalise(
     limits: Limits,
     known: ConfigLookup<'_>,
 ) -> Result<StreamConfig, ApiError> {
+    check_name(&request.config.name)?;
+    check_resources(&request.config, limits)?;
+    let config = normalise_update(request, known)?;
+    check_replicas(&config, limits)?;
+    Ok(config)
+}
+
+/// Checks a configuration and fills in defaults, whatever the server's limits: an update meets those only
+/// when its stream was found (see [`check_update`](super::check_update)).
+///
+/// # Errors
+/// The first error.
+pub fn normalise_update(
+    request: StreamCreateRequest,
+    known: ConfigLookup<'_>,
+) -> Result<StreamConfig, ApiError> {
     let wrong = |why: &str| Err(ApiError::invalid_config(why));
     let StreamCreateRequest { mut config, pedantic } = request;
     check_name(&config.name)?;
-    check_resources(&config, limits)?;
     if config.description.len() > MAX_DESCRIPTION {
         return wrong("stream description is too long, maximum allowed is 4096");
     }
@@ -75,11 +90,16 @@ pub fn normalise(
     }
     check_transform(&config)?;
     check_republish(&mut config)?;
+    manage_metadata(&mut config);
+    Ok(config)
+}
+
+/// Checks that a stream of several replicas has a cluster.
+pub(super) fn check_replicas(config: &StreamConfig, limits: Limits) -> Result<(), ApiError> {
     if config.num_replicas > 1 && !limits.clustered {
         return Err(ApiError::REPLICAS_NOT_SUPPORTED);
     }
-    manage_metadata(&mut config);
-    Ok(config)
+    Ok(())
 }
 
 fn check_name(name: &str) -> Result<(), ApiError> {
@@ -95,7 +115,7 @@ fn check_name(name: &str) -> Result<(), ApiError> {
 
 /// Checks that a server without a cluster has the storage that the stream reserves. In a cluster the
 /// placement checks that.
-fn check_resources(config: &StreamConfig, limits: Limits) -> Result<(), ApiError> {
+pub(super) fn check_resources(config: &StreamConfig, limits: Limits) -> Result<(), ApiError> {
     let (left, error) = match config.storage {
         Storage::File => (limits.storage, ApiError::STORAGE_RESOURCES_EXCEEDED),
         Storage::Memory => (limits.memory, ApiError::MEMORY_RESOURCES_EXCEEDED),

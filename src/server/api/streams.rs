@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::jetstream::store::StoredMessage;
 use crate::jetstream::stream::{
-    StreamCommand, check_consumer_limits, check_filters, check_update, normalise,
+    StreamCommand, check_consumer_limits, check_filters, check_update, normalise, normalise_update,
 };
 use crate::kernel::Rng;
 use crate::nats::api::response::{
@@ -33,11 +33,13 @@ impl Call<'_> {
         Effect::ChangeStream(name.into(), command, self.requester.clone())
     }
 
+    fn config_of(&self, name: &str) -> Option<Arc<StreamConfig>> {
+        self.cluster.assignments.get(name).map(|known| Arc::clone(&known.config))
+    }
+
     fn normalised(&self, request: StreamCreateRequest) -> Result<StreamConfig> {
-        let assignments = &self.cluster.assignments;
-        let known = |name: &str| assignments.get(name).map(|known| Arc::clone(&known.config));
         let limits = self.cluster.limits_for(&request.config.name);
-        normalise(request, limits, &known)
+        normalise(request, limits, &|name| self.config_of(name))
     }
 
     pub(super) fn create_stream(&self, rng: &mut Rng, name: &str) -> Result {
@@ -105,7 +107,7 @@ impl Call<'_> {
     pub(super) fn update_stream(&self, rng: &mut Rng, name: &str) -> Result {
         let request = StreamCreateRequest::decode(self.body)?;
         let wanted = request.config.name.clone();
-        let config = self.normalised(request)?;
+        let config = normalise_update(request, &|name| self.config_of(name))?;
         if wanted != name {
             return Err(ApiError::STREAM_MISMATCH);
         }
@@ -114,7 +116,7 @@ impl Call<'_> {
         if cluster.is_stream_offline(name, self.now) {
             return Err(ApiError::STREAM_OFFLINE);
         }
-        let config = check_update(&existing.config, config)?;
+        let config = check_update(&existing.config, config, cluster.limits_for(name))?;
         // In a cluster, the meta leader checks the subjects first.
         let clustered = cluster.config.is_clustered();
         let overlaps = cluster.assignments.overlaps(&config);

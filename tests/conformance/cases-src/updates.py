@@ -21,3 +21,23 @@ def _(c):
     c.stream("X", ["x..y"], mirror_direct=True)
     c.stream("X", mirror_direct=True, num_replicas=2)
     c.stream("X", mirror_direct=True, sealed=True)
+
+
+@case("update-order-of-checks", "streams", "stream")
+def _(c):
+    """An update is checked by itself, then for its name and its stream, and only then against the server."""
+    too_much = 2 ** 60
+    c.connect()
+    c.stream("S", ["s.*"])
+    c.stream("T", ["t.*"])
+    for name in ("X", "S"):
+        c.update(name, num_replicas=2)
+        c.update(name, num_replicas=6)
+        c.update(name, num_replicas=2, max_age=-1)
+        c.update(name, num_replicas=2, storage="memory")
+        c.update(name, max_bytes=too_much)
+        c.update(name, max_bytes=too_much, max_age=-1)
+        c.update(name, max_bytes=too_much, num_replicas=2)
+        c.update(name, max_bytes=too_much, retention="workqueue")
+        c.update(name, ["t.*"], max_bytes=too_much)
+        c.api("STREAM.UPDATE." + name, {"name": "T", "num_replicas": 2})
