@@ -97,8 +97,8 @@ pub(crate) enum GroupCall {
     LeadAlone,
     /// Ends the group, as its only member.
     CommitAll,
-    /// Sets the servers that have replicas.
-    Contacts(Vec<PeerId>),
+    /// Sets the servers that have replicas, and those among them that an operator has removed.
+    Contacts { peers: Vec<PeerId>, removed: Vec<PeerId> },
     /// Changes the members.
     ChangePeers(Vec<PeerId>),
     /// Sends its entries to servers that are no members yet.
@@ -159,7 +159,10 @@ impl Member {
             }
             GroupCall::LeadAlone => raft.lead_alone(now, &mut out),
             GroupCall::CommitAll => raft.commit_all(&mut out),
-            GroupCall::Contacts(peers) => raft.set_contacts(now, peers, &mut out),
+            GroupCall::Contacts { peers, removed } => {
+                raft.set_contacts(now, peers, &mut out);
+                raft.set_removed(now, removed, &mut out);
+            }
             GroupCall::ChangePeers(peers) => {
                 raft.change_peers(now, peers, &mut out);
             }

@@ -35,6 +35,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             peers_before: Arc::clone(&peers),
             peers_floor: 0,
             contacts: peers,
+            removed: Arc::default(),
             term: 0,
             voted_for: None,
             log: Log::starting_at(Position::default()),
@@ -123,7 +124,8 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     pub fn lose_unsynced(&mut self, synced: &Self) {
         let now = &self.disk;
         let (term, voted_for, contacts) = (now.term, now.voted_for, Arc::clone(&now.contacts));
-        self.disk = Persistent { term, voted_for, contacts, ..synced.disk.clone() };
+        let removed = Arc::clone(&now.removed);
+        self.disk = Persistent { term, voted_for, contacts, removed, ..synced.disk.clone() };
         self.volatile = synced.volatile.clone();
     }
 

@@ -34,6 +34,8 @@ pub(super) struct Persistent<E, S> {
     pub peers_floor: u64,
     /// All servers that the owner assigned to the group, members or not.
     pub contacts: Arc<[PeerId]>,
+    /// The servers that an operator has removed from the group, members still or not.
+    pub removed: Arc<[PeerId]>,
     pub term: u64,
     pub voted_for: Option<PeerId>,
     pub log: Log<E>,

@@ -9,6 +9,10 @@
 //! Besides the members there are *contacts*: other servers that the owner assigned to the group. A leader
 //! sends them everything, but they do not count and do not campaign. So a new server first catches up and
 //! then becomes a member.
+//!
+//! There is one change that no majority agrees to. If an operator has *removed* all other members, the last
+//! one goes on alone when it next campaigns, as on nats-server. In a group of two it has every committed
+//! entry; in a larger one, the operator accepts that it may not.
 
 use std::sync::Arc;
 
@@ -34,6 +38,21 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             leader.quorum_check = now + self.timing.lost_quorum;
             self.send_heartbeat(out);
         }
+    }
+
+    /// Sets the servers that an operator has removed from the group. A candidate that waits only for their
+    /// votes leads at once.
+    pub fn set_removed(&mut self, now: Time, removed: Vec<PeerId>, out: &mut Vec<Output<E, S>>) {
+        self.disk.removed = in_order(removed);
+        if matches!(self.volatile.state, State::Candidate { .. }) && self.is_last_member() {
+            self.campaign(now, out);
+        }
+    }
+
+    /// Returns whether there are other members, and an operator has removed them all.
+    pub(super) fn is_last_member(&self) -> bool {
+        let stay = self.disk.peers.iter().filter(|peer| !self.disk.removed.contains(peer));
+        !self.is_alone() && stay.eq([&self.id])
     }
 
     /// Tells contacts that were never heard from where the log ends: they may have started by now.

@@ -137,7 +137,9 @@ impl Cluster {
             }
             NextMoveStep::Add(peer) => (format!("adding peer {}", name(peer)), "membership"),
             NextMoveStep::Remove(peer) => (format!("removing peer {}", name(peer)), "membership"),
-            NextMoveStep::TransferLeadership(_) | NextMoveStep::AwaitSuccessor => {
+            NextMoveStep::TransferLeadership(_)
+            | NextMoveStep::HandOver(_)
+            | NextMoveStep::AwaitSuccessor => {
                 ("waiting for another peer to lead".to_owned(), "membership")
             }
             NextMoveStep::Finish => ("reporting membership to meta leader".to_owned(), "meta"),

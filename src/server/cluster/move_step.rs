@@ -22,6 +22,8 @@ pub(crate) enum NextMoveStep {
     Remove(PeerId),
     /// Transfer the leadership to a member that stays.
     TransferLeadership(PeerId),
+    /// Leave the whole move to the only member that an operator has not removed.
+    HandOver(PeerId),
     /// Wait for a member that stays and could lead.
     AwaitSuccessor,
     /// Report that the move is done.
@@ -49,6 +51,16 @@ pub(super) fn next(
 ) -> NextMoveStep {
     if !raft.is_established() || raft.is_changing_peers() {
         return NextMoveStep::Wait;
+    }
+    // The last member that is not removed may go on alone, so a removed one must not gather a majority
+    // without it.
+    let is_removed = |peer: PeerId| desired.removed.contains(&ProcId(peer));
+    let left: Vec<PeerId> =
+        raft.peers().iter().copied().filter(|peer| !is_removed(*peer)).collect();
+    if let [last] = left[..]
+        && is_removed(raft.id())
+    {
+        return NextMoveStep::HandOver(last);
     }
     if desired.peers.is_empty() {
         return NextMoveStep::Select;

@@ -48,7 +48,7 @@ impl Cluster {
             all
         };
         let group = new_stream_group(rng, config);
-        Ok(Some(Move { peers, created: now, origin: Some(before), group }))
+        Ok(Some(Move { peers, created: now, origin: Some(before), removed: Vec::new(), group }))
     }
 
     /// Returns the move that a new configuration of a consumer needs, if it needs one.
@@ -72,7 +72,7 @@ impl Cluster {
             home_of_consumer(config, stream, &known.peers, &stream.peers)
         };
         let group = new_consumer_group(rng, config, stream, replicas);
-        Some(Move { peers, created: now, origin: None, group })
+        Some(Move { peers, created: now, origin: None, removed: Vec::new(), group })
     }
 
     /// Returns the changes that remove a stream from a server at once and assign it to another one. Consumers
@@ -95,7 +95,10 @@ impl Cluster {
         };
         let alone = assignment.consumers.iter().filter(|(_, known)| known.peers == [from]);
         let alone = alone.map(|(consumer, _)| replace(Some(Arc::clone(consumer)), other));
-        Ok([move_away(now, rng, assignment, from, to)].into_iter().chain(alone).collect())
+        let removed = self.given_up(from);
+        let moved = Move { removed, ..move_away(now, rng, assignment, from, to) };
+        let moved = MetaCommand::Move { stream: name.into(), consumer: None, to: moved };
+        Ok([moved].into_iter().chain(alone).collect())
     }
 
     /// Returns the change that moves a stream from a server to another one, with all its messages.
@@ -110,7 +113,8 @@ impl Cluster {
         body: &[u8],
     ) -> Result<MetaCommand, ApiError> {
         let (assignment, from, to) = self.leaving(name, body)?;
-        Ok(move_away(now, rng, assignment, from, to))
+        let to = move_away(now, rng, assignment, from, to);
+        Ok(MetaCommand::Move { stream: name.into(), consumer: None, to })
     }
 
     /// Returns the change that moves a consumer from a server to another one that has its stream. Without
@@ -141,7 +145,8 @@ impl Cluster {
         let stay = known.peers.iter().copied().filter(|peer| *peer != from);
         let peers: Vec<ProcId> = stay.chain([to]).collect();
         let group = new_consumer_group(rng, &known.config, assignment, peers.len());
-        let to = Move { peers, created: now, origin: None, group };
+        let removed = if keeps_state { Vec::new() } else { self.given_up(from) };
+        let to = Move { peers, created: now, origin: None, removed, group };
         Ok(MetaCommand::Move { stream, consumer, to })
     }
 
@@ -149,10 +154,18 @@ impl Cluster {
     fn leaving(&self, name: &str, body: &[u8]) -> Result<(&Assignment, ProcId, ProcId), ApiError> {
         let request = PeerRequest::decode(body)?;
         let assignment = self.assignments.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
-        let gone = self.find_server(&request.peer, &assignment.peers)?;
-        let more = self.further_servers(&assignment.peers, 1).unwrap_or_default();
+        let servers = servers_of(assignment);
+        let gone = self.find_server(&request.peer, servers)?;
+        let more =
+            self.further_servers(&[&assignment.peers, servers].concat(), 1).unwrap_or_default();
         let more = more.into_iter().find(|more| self.router.routes.is_online(*more));
         Ok((assignment, gone, more.ok_or(ApiError::PEER_REMAP)?))
+    }
+
+    /// Returns the server that an operator removes, if it cannot be reached. One that can takes part in its
+    /// own replacement, which loses nothing.
+    fn given_up(&self, server: ProcId) -> Vec<ProcId> {
+        if self.router.routes.is_online(server) { Vec::new() } else { vec![server] }
     }
 
     /// Finds the server with this name or id among the given ones.
@@ -240,16 +253,21 @@ impl Cluster {
     }
 }
 
+/// Returns the servers of a stream. One that an operator has removed counts as replaced already.
+fn servers_of(assignment: &Assignment) -> &[ProcId] {
+    let replaces = |to: &&Desired| !to.removed.is_empty() && !to.peers.is_empty();
+    assignment.desired.as_ref().filter(replaces).map_or(&assignment.peers, |to| &to.peers)
+}
+
 fn move_away(
     now: Time,
     rng: &mut Rng,
     assignment: &Assignment,
     gone: ProcId,
     more: ProcId,
-) -> MetaCommand {
-    let stay = assignment.peers.iter().copied().filter(|peer| *peer != gone);
+) -> Move {
+    let stay = servers_of(assignment).iter().copied().filter(|peer| *peer != gone);
     let peers = stay.chain([more]).collect();
     let group = new_stream_group(rng, &assignment.config);
-    let to = Move { peers, created: now, origin: None, group };
-    MetaCommand::Move { stream: assignment.config.name.as_str().into(), consumer: None, to }
+    Move { peers, created: now, origin: None, removed: Vec::new(), group }
 }

@@ -78,7 +78,7 @@ impl Streams {
                 call(GroupCall::ChangePeers(peers.filter(|peer| *peer != gone).collect()))
             }
             // If that member is no longer healthy, the next step chooses again.
-            NextMoveStep::TransferLeadership(successor) => {
+            NextMoveStep::TransferLeadership(successor) | NextMoveStep::HandOver(successor) => {
                 call(GroupCall::StepDown(Some(successor)))
             }
             NextMoveStep::Select => step(MoveStep::Select(cluster.remaining_servers(asset, raft))),
@@ -110,7 +110,8 @@ fn move_consumers(
         waits = true;
         if !moves_there {
             let group = new_consumer_group(cx.rng(), &known.config, assignment, peers.len());
-            let to = Move { peers, created: cx.now(), origin: None, group };
+            let removed = desired.removed.clone();
+            let to = Move { peers, created: cx.now(), origin: None, removed, group };
             let (stream, consumer) = (Arc::clone(name), Some(Arc::clone(consumer)));
             effects.push(Effect::ForwardMeta(MetaCommand::Move { stream, consumer, to }));
         }

@@ -15,6 +15,8 @@ pub struct Desired {
     pub created: Time,
     /// The previous number of replicas of a stream, if that changes.
     pub origin: Option<i64>,
+    /// The servers that an operator has removed: its group need not wait for their votes.
+    pub removed: Vec<ProcId>,
     /// The number of this move among all moves of the cluster.
     pub number: u64,
 }
@@ -28,6 +30,8 @@ pub struct Move {
     pub created: Time,
     /// The previous number of replicas of a stream, if that changes.
     pub origin: Option<i64>,
+    /// The servers that an operator removes: its group need not wait for their votes.
+    pub removed: Vec<ProcId>,
     /// The name of its Raft group, if it had none.
     pub group: Arc<str>,
 }
@@ -84,7 +88,11 @@ impl MetaState {
         group.get_or_insert_with(|| Arc::clone(&to.group));
         let created = to.created;
         let origin = desired.as_ref().map_or(to.origin, |before| before.origin.or(to.origin));
-        *desired = Some(Desired { peers, created, origin, number });
+        let earlier = desired.iter().flat_map(|before| &before.removed);
+        let earlier = earlier.filter(|peer| !to.removed.contains(peer));
+        let removed =
+            earlier.chain(&to.removed).filter(|peer| !peers.contains(peer)).copied().collect();
+        *desired = Some(Desired { peers, created, origin, removed, number });
         true
     }
 

@@ -57,7 +57,13 @@ fn consumer(state: &mut MetaState, name: &str, peers: &[ProcId]) {
 }
 
 fn to(peers: &[ProcId]) -> Move {
-    Move { peers: peers.to_vec(), created: Time::ZERO, origin: Some(3), group: "new".into() }
+    Move {
+        peers: peers.to_vec(),
+        created: Time::ZERO,
+        origin: Some(3),
+        removed: Vec::new(),
+        group: "new".into(),
+    }
 }
 
 fn begin(state: &mut MetaState, consumer: Option<&str>, peers: &[ProcId]) -> bool {

@@ -315,3 +315,30 @@ def _(c):
         c.pull("in." + server, "S", "C", batch=9, expires=600 * sec)
         c.sleep(300)
         c.cinfo("S", "C")
+
+
+@case("cluster-peer-remove-dead", "cluster", "cluster", topo=CLUSTER3)
+def _(c):
+    """Streams of two copies go on when their dead server is removed, whether it led them or only a consumer."""
+    c.connect(server=0)
+    for name in "ST":
+        stream_on(c, name, "us-east-1", 2)
+        c.consumer(name, "C", ack_policy="explicit")
+        lead(c, name + ".C", "us-east-1")
+        c.req(name.lower() + ".a", "before")
+    c.api("STREAM.LEADER.STEPDOWN.T")
+    c.sleep(2000)
+    c.fault("kill_server", server="us-east-1")
+    c.sleep(20000)
+    c.poll_api("STREAM.NAMES", until={"json.total": 2}, within=30000)
+    for name in "ST":
+        c.api("STREAM.PEER.REMOVE." + name, {"peer": "us-east-1"})
+    c.sub("in", "in")
+    for name in "ST":
+        for info in ("STREAM.INFO.%s", "CONSUMER.INFO.%s.C"):
+            c.poll_api(info % name, within=60000,
+                       until={"json.cluster": lambda cluster: cluster.get("leader") and settled(cluster, cluster["leader"], 2)})
+        c.req(name.lower() + ".a", "after")
+        c.pull("in", name, "C", batch=2)
+        c.expect("in", 2)
+        c.api("STREAM.PEER.REMOVE." + name, {"peer": "us-east-1"})
