@@ -23,6 +23,7 @@ use windtunnel::kernel::ProcState;
 use windtunnel::world::Input;
 use windtunnel::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, STOP};
 
+use super::boot::is_ready;
 use super::console_client;
 use super::engine::ServerName;
 use super::serve::Bridge;
@@ -116,6 +117,7 @@ async fn respond(bridge: Rc<Bridge>, mut stream: tokio::net::TcpStream) -> Resul
         Request::ConsoleFault(line) => console_fault(&bridge, &line).await.map(|()| String::new()),
         Request::Type(line) => console_client::run_line(&bridge, &line).await,
     };
+    bridge.engine.borrow_mut().save()?;
     let response: Response = result.map_err(|error| format!("{error:#}"));
     Ok(stream.write_all(format!("{}\n", serde_json::to_string(&response)?).as_bytes()).await?)
 }
@@ -190,7 +192,7 @@ async fn stop(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
 async fn start(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
     let server_name = find_server(bridge, &fault.server)?;
     bridge.apply_input(&Input::Restart { process: server_name.process() })?;
-    while !bridge.engine.borrow().is_ready() {
+    while !is_ready(bridge.engine.borrow().world()) {
         bridge.polled().await;
     }
     Ok(bridge.reopen_port(&server_name).await?)

@@ -6,24 +6,20 @@ use std::io;
 use std::net::SocketAddr;
 use std::rc::Rc;
 
+use anyhow::Result;
 use tokio::net::tcp::OwnedWriteHalf;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 use windtunnel::kernel::{Machine, ProcId, ProcState, Span, Time};
 use windtunnel::nats::codec::write_server_op;
 use windtunnel::nats::protocol::ServerOp;
-use windtunnel::server::LeafRemote;
 use windtunnel::world::faults::CRASH;
-use windtunnel::world::{ClientSpec, Input, InputError, Topology, TopologyError, World};
+use windtunnel::world::{ClientSpec, Input, InputError, Role, Topology, World};
 
+use super::boot::boot;
 use super::clock::{Clock, today};
+use super::input_log::{InputLog, StoredLog};
 
-/// Events that are remembered: hardly any, since they are not shown here.
-const KEEP_EVENTS: usize = 256;
-/// The time before today at which a world begins, so that it has settled when the first client comes.
-const HEAD_START: Span = Span::secs(10);
-/// The time that the servers get to find each other.
-const READY_TIMEOUT: Span = Span::secs(60);
 /// After so many steps the sockets get their turn.
 const STEPS_PER_POLL: u32 = 8_192;
 /// A client that leaves so many bytes unread is given up, as nats-server does (`max_pending`).
@@ -130,6 +126,10 @@ fn reason(error: &str) -> Option<&'static str> {
 /// The world, its clock and its clients.
 pub(crate) struct Engine {
     world: World,
+    /// None without a store directory.
+    log: Option<InputLog>,
+    /// The host and port of each server in this run. A replayed world has those of its first run.
+    addresses: BTreeMap<ServerName, (String, u16)>,
     clock: Clock,
     conns: Vec<Option<Conn>>,
     free: Vec<ConnId>,
@@ -146,33 +146,46 @@ pub(crate) struct Engine {
 }
 
 impl Engine {
-    /// Builds the world and lets it settle.
+    /// Builds the world, from the log if that has one, and lets it settle.
     ///
     /// # Errors
-    /// Why the topology cannot be.
-    pub(crate) fn new(mut topology: Topology) -> Result<Self, TopologyError> {
-        topology.start = Time(today().0.saturating_sub(HEAD_START.0));
-        let world = World::with_memory(topology, Some(KEEP_EVENTS))?.without_results();
-        let mut engine = Self {
+    /// The topology is not possible, or the log cannot be used.
+    pub(crate) fn new(topology: Topology, stored: Option<StoredLog>) -> Result<Self> {
+        let mut addresses = BTreeMap::new();
+        for cluster in &topology.clusters {
+            for (server, settings) in &cluster.settings {
+                let name = ServerName { cluster: cluster.name.clone(), server: server.clone() };
+                addresses.insert(name, (settings.host.clone(), settings.port));
+            }
+        }
+        let (world, log) = boot(topology, stored, today())?;
+        // The connections of earlier runs are over.
+        let mut idle: BTreeMap<ServerName, Vec<String>> = BTreeMap::new();
+        for spec in world.topology().clients.iter().filter(|spec| spec.role == Role::Wire) {
+            let server = spec.server.clone().unwrap_or_default();
+            let server_name = ServerName { cluster: spec.cluster.clone(), server };
+            idle.entry(server_name).or_default().push(spec.name.clone());
+        }
+        Ok(Self {
             clock: Clock::starting_at(world.now()),
             world,
+            log,
+            addresses,
             conns: Vec::new(),
             free: Vec::new(),
-            idle: BTreeMap::new(),
-            wires: 0,
+            wires: idle.values().map(Vec::len).sum(),
+            idle,
             closed_conns: VecDeque::new(),
             total_connections: 0,
             slow_consumers: 0,
             out_messages: 0,
             out_bytes: 0,
-        };
-        let limit = engine.world.now() + READY_TIMEOUT;
-        while !engine.is_ready() && engine.world.now() < limit {
-            engine.world.run_until(engine.world.now() + Span::millis(50));
-        }
-        engine.world.run_until(today());
-        engine.clock = Clock::starting_at(engine.world.now());
-        Ok(engine)
+        })
+    }
+
+    /// Returns the host and port at which a server listens.
+    pub(crate) fn address(&self, server_name: &ServerName) -> (String, u16) {
+        self.addresses.get(server_name).cloned().unwrap_or_default()
     }
 
     /// Returns the world.
@@ -187,7 +200,24 @@ impl Engine {
     pub(crate) fn apply_input(&mut self, input: &Input) -> Result<(), InputError> {
         // Time passes up to now, or to what is due before and has yet to happen.
         self.world.idle_until(self.clock.now());
-        self.world.try_apply_input(input).map(|_| ())
+        self.apply_and_log(input)
+    }
+
+    fn apply_and_log(&mut self, input: &Input) -> Result<(), InputError> {
+        match &mut self.log {
+            Some(log) => log.apply(&mut self.world, input),
+            None => self.world.try_apply_input(input).map(drop),
+        }
+    }
+
+    /// Writes the log, so that a replay reaches the present state.
+    ///
+    /// # Errors
+    /// The log cannot be written.
+    pub(crate) fn save(&mut self) -> Result<()> {
+        let Some(log) = &mut self.log else { return Ok(()) };
+        log.mark(&self.world);
+        log.commit()
     }
 
     /// A client connects to a server.
@@ -268,7 +298,10 @@ impl Engine {
     }
 
     /// Runs the events that are due, and writes what the servers send.
-    pub(crate) fn poll(&mut self) -> PollResult {
+    ///
+    /// # Errors
+    /// The log cannot be written. Then nothing is sent.
+    pub(crate) fn poll(&mut self) -> Result<PollResult> {
         let now = self.clock.now();
         let mut steps = 0;
         while steps < STEPS_PER_POLL && self.world.next_at().is_some_and(|at| at <= now) {
@@ -279,6 +312,12 @@ impl Engine {
             PollResult { more: false, next: None, blocked: Vec::new(), log_lines: Vec::new() };
         for id in 0..self.conns.len() {
             self.collect_output(id, &mut result);
+        }
+        // Before any client hears of it: the log has the inputs now, and with each `Read` how far they led.
+        if let Some(log) = &mut self.log {
+            log.commit()?;
+        }
+        for id in 0..self.conns.len() {
             if let Some(writer) = self.flush(id) {
                 result.blocked.push((id, writer));
             }
@@ -286,7 +325,7 @@ impl Engine {
         let next = self.world.next_at();
         result.more = next.is_some_and(|at| at <= now);
         result.next = next.map(|at| self.clock.instant(at));
-        result
+        Ok(result)
     }
 
     /// Collects what the server has sent to a client.
@@ -304,6 +343,9 @@ impl Engine {
                 ServerOp::Info(info) => {
                     let mut info = info.clone();
                     info.client_ip = conn.peer.ip().to_string();
+                    if let Some((host, port)) = self.addresses.get(&conn.server_name) {
+                        (info.host, info.port) = (host.clone(), *port);
+                    }
                     if !info.connect_info {
                         let cid = info.client_id;
                         conn.cid = cid;
@@ -337,7 +379,7 @@ impl Engine {
             conn.sent = 0;
         }
         let read = Input::Read { client: conn.name.clone(), operations: conn.read as u64 };
-        let _ = self.world.try_apply_input(&read);
+        let _ = self.apply_and_log(&read);
     }
 
     /// Writes as much as a client's socket takes. Returns the socket if it is full and no task
@@ -400,32 +442,6 @@ impl Engine {
     /// Returns the most recently closed connections, oldest first.
     pub(crate) fn closed_conns(&self) -> impl Iterator<Item = &ClosedConn> {
         self.closed_conns.iter()
-    }
-
-    /// Returns whether the routes and leaf links between the servers that run are up and, where most of a
-    /// cluster's servers run, its meta group has a leader.
-    pub(crate) fn is_ready(&self) -> bool {
-        let mut running: BTreeMap<usize, (usize, usize)> = BTreeMap::new();
-        for (process, state, _) in self.world.servers() {
-            let cluster = self.world.cluster_of(process).unwrap_or_default();
-            let (up, all) = running.entry(cluster).or_default();
-            *all += 1;
-            *up += usize::from(state == ProcState::Up);
-        }
-        self.world.servers().filter(|(_, state, _)| *state == ProcState::Up).all(
-            |(process, _, server)| {
-                let cluster = self.world.cluster_of(process).unwrap_or_default();
-                let (up, all) = running.get(&cluster).copied().unwrap_or_default();
-                let led = server.meta().is_none_or(|meta| up * 2 <= all || meta.leader().is_some());
-                let joined = server.router().leafs().filter(|leaf| leaf.is_spoke).count();
-                let is_up = |hub: &&LeafRemote| {
-                    let mut servers = hub.servers.iter();
-                    servers.any(|server| self.world.sim().state(*server) == Some(ProcState::Up))
-                };
-                let hubs = server.config().leafs.iter().filter(is_up).count();
-                led && server.router().peers().count() + 1 == up && joined == hubs
-            },
-        )
     }
 
     /// Returns whether the leaf links between two clusters are up, for all servers that run.

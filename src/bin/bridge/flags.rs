@@ -1,5 +1,7 @@
 //! The command line, in the manner of Go's flags: one dash or two, `-flag=value` or `-flag value`.
 
+use super::unsupported;
+
 /// The flags of the command line; those that were not given are absent.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(crate) struct Flags {
@@ -23,6 +25,8 @@ pub(crate) struct Flags {
     pub(crate) topology: Option<String>,
     pub(crate) help: bool,
     pub(crate) version: bool,
+    /// The warnings for flags that have no effect.
+    pub(crate) notices: Vec<String>,
 }
 
 /// The effect of a flag.
@@ -93,10 +97,25 @@ pub(crate) fn parse(words: &[String]) -> Result<Flags, String> {
             Some((name, value)) => (name, Some(value)),
             None => (flag, None),
         };
-        match find(name) {
-            None => return Err(format!("flag provided but not defined: -{name}")),
-            Some(FlagKind::Switch(set)) => set(&mut flags, on_or_off(name, value)?),
-            Some(FlagKind::Value(set)) => {
+        let kind = match find(name) {
+            Some(kind) => kind,
+            None => {
+                flags.notices.push(unsupported::flag(name)?);
+                match unsupported::SWITCHES.contains(&name) {
+                    true => FlagKind::Switch(|_, _| {}),
+                    false => FlagKind::Value(|_, value| {
+                        match value.starts_with('-') && value.parse::<i64>().is_err() {
+                            // The next flag, which could be one of security, must not vanish as a value.
+                            true => Err("it looks like a flag".to_owned()),
+                            false => Ok(()),
+                        }
+                    }),
+                }
+            }
+        };
+        match kind {
+            FlagKind::Switch(set) => set(&mut flags, on_or_off(name, value)?),
+            FlagKind::Value(set) => {
                 let value = value.or_else(|| words.next().map(String::as_str));
                 let value = value.ok_or_else(|| format!("flag needs an argument: -{name}"))?;
                 set(&mut flags, value)
@@ -137,10 +156,11 @@ A simulated NATS server, or several, behind real TCP ports. The options are nats
     -T, --logtime                    Timestamp log entries (default: true)
     -D, --debug   -V, --trace   -VV   -DV   -DVV
     -js, --jetstream                 Enable JetStream
-    -sd, --store_dir <dir>           Accepted; everything is kept in memory
+    -sd, --store_dir <dir>           Keep the input log there, and replay it at the next start
     -h, --help   -v, --version
 
-and one of the bridge's:
+Its tuning flags are accepted with a warning; those for security and clustering are refused.
+The bridge has one of its own:
 
         --topology <file>            Serve every server of a topology, each at its own address
 ";
@@ -171,6 +191,21 @@ mod tests {
         );
         assert_eq!(flags.host.as_deref(), Some("127.0.0.1"));
         assert_eq!(parsed("-js=false").unwrap().jetstream, Some(false));
+    }
+
+    #[test]
+    fn tuning_is_accepted_and_security_and_clustering_are_refused() {
+        let flags = parsed("--logtime_utc --connect_retries 3 -p 1").unwrap();
+        assert_eq!((flags.port, flags.notices.len()), (Some(1), 2));
+        for line in ["--user a", "-pass=b", "--auth t", "--tls", "--tlsverify", "-ms 1", "-s -tls"]
+        {
+            assert!(
+                parsed(line).unwrap_err().contains("not simulated: the bridge has no"),
+                "{line}"
+            );
+        }
+        assert!(parsed("--routes nats://a").unwrap_err().contains("--topology"));
+        assert!(parsed("--profile --tls").unwrap_err().contains("looks like a flag"));
     }
 
     #[test]

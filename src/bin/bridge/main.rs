@@ -16,9 +16,11 @@
 //! bridge type FILE 'app> nats kv ls'           # a simulated application types it; prints what it prints
 //! ```
 //!
-//! Everything lives in memory. It is for learning and testing, not for keeping data.
+//! Everything lives in memory; with `--store_dir`, the inputs are also written to a log, which the next start
+//! replays. It is for learning and testing, not for keeping data.
 #![allow(clippy::print_stdout, reason = "this is a program; what it says goes to standard output")]
 
+mod boot;
 mod clock;
 mod conf;
 mod connz;
@@ -26,6 +28,7 @@ mod console_client;
 mod control;
 mod engine;
 mod flags;
+mod input_log;
 mod log;
 mod monitor;
 mod options;
@@ -33,6 +36,7 @@ mod serve;
 mod signals;
 mod start;
 mod topology;
+mod unsupported;
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -79,6 +83,9 @@ fn run_server(args: &[String]) -> Result<()> {
     }
     let options = Options::new(&flags).map_err(|error| anyhow!("{error}"))?;
     if flags.test {
+        for notice in &options.notices {
+            eprintln!("bridge: {notice}");
+        }
         if let Some(file) = &flags.config {
             println!("bridge: configuration file {file} is valid");
         }

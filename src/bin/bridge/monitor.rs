@@ -116,7 +116,7 @@ impl Monitor {
 
     fn varz(&self, engine: &Engine, server: &Server) -> Value {
         let mut page = head(engine, server);
-        for part in [self.configuration(server), self.counters(engine, server)] {
+        for part in [self.configuration(engine, server), self.counters(engine, server)] {
             if let (Value::Object(page), Value::Object(part)) = (&mut page, part) {
                 page.extend(part);
             }
@@ -124,7 +124,8 @@ impl Monitor {
         page
     }
 
-    fn configuration(&self, server: &Server) -> Value {
+    fn configuration(&self, engine: &Engine, server: &Server) -> Value {
+        let (host, port) = engine.address(&self.server_name);
         let settings = &server.config().settings;
         let jetstream = match &settings.jetstream {
             None => json!({}),
@@ -138,8 +139,8 @@ impl Monitor {
             "version": SERVER_VERSION,
             "proto": 1,
             "go": "go1.26",
-            "host": settings.host,
-            "port": settings.port,
+            "host": host,
+            "port": port,
             "max_connections": 65_536,
             "ping_interval": settings.ping_interval.as_nanos(),
             "ping_max": settings.ping_max,

@@ -7,6 +7,7 @@ use windtunnel::server::{JetStreamSettings, ServerSettings};
 
 use super::conf::{self, ConfError, Entry, Value};
 use super::flags::Flags;
+use super::unsupported;
 
 /// Everything that can be set.
 #[derive(Debug, Clone, PartialEq)]
@@ -87,6 +88,7 @@ impl Options {
         if let Some(host) = &flags.host {
             self.host.clone_from(host);
         }
+        self.notices.extend(flags.notices.iter().cloned());
         self.port = flags.port.unwrap_or(self.port);
         self.http_port = flags.http_port.or(self.http_port).filter(|port| *port != 0);
         self.name = flags.name.clone().or(self.name.take());
@@ -146,26 +148,9 @@ impl Options {
             "trace" => self.trace = entry.boolean()?,
             "jetstream" => self.apply_jetstream(entry)?,
             "store_dir" | "storedir" => self.store_dir = Some(entry.text()?.into()),
-            "leafnodes" | "leaf" => self.warn_not_opened(entry, "leafnode connections"),
-            "websocket" | "ws" => self.warn_not_opened(entry, "websocket clients"),
-            _ => return Err(entry.unknown()),
+            _ => self.notices.extend(unsupported::entry(unsupported::TOP, entry)?),
         }
         Ok(())
-    }
-
-    /// Names a listener that is configured and not opened.
-    fn warn_not_opened(&mut self, entry: &Entry, whom: &str) {
-        let Value::Block(inner) = &entry.item.value else { return };
-        let address = inner.iter().find(|entry| matches!(entry.key.as_str(), "listen" | "port"));
-        let at = match address.map(|entry| &entry.item.value) {
-            Some(Value::Text(text)) => format!(" on {text}"),
-            Some(Value::Int(port)) => format!(" on port {port}"),
-            _ => String::new(),
-        };
-        self.notices.push(format!(
-            "{:?} is accepted, but the bridge does not listen for {whom}{at}",
-            entry.key
-        ));
     }
 
     fn apply_jetstream(&mut self, entry: &Entry) -> Result<()> {
@@ -214,7 +199,7 @@ impl Options {
                 self.js.sync_interval = if always { Span::ZERO } else { entry.span()? };
             }
             "domain" => self.domain = Some(entry.text()?),
-            _ => return Err(entry.unknown()),
+            _ => self.notices.extend(unsupported::entry("jetstream", entry)?),
         }
         Ok(())
     }
@@ -231,7 +216,7 @@ impl Options {
                     Value::Int(-1) => self.js.default_max_consumers = -1,
                     _ => self.js.default_max_consumers = entry.number(i64::MAX)?,
                 },
-                _ => return Err(entry.unknown()),
+                _ => self.notices.extend(unsupported::entry("limits", entry)?),
             }
         }
         Ok(())
@@ -261,12 +246,76 @@ mod tests {
     use super::super::conf::tests::read_text;
     use super::*;
 
-    fn jetstream(inner: &str) -> JetStreamSettings {
+    fn options(text: &str) -> Result<Options> {
         let mut options = Options::default();
-        for entry in read_text("options.conf", &format!("jetstream {{ {inner} }}")).unwrap() {
-            options.apply_entry(&entry).unwrap();
+        read_text("options.conf", text)?.iter().try_for_each(|entry| options.apply_entry(entry))?;
+        Ok(options)
+    }
+
+    fn jetstream(inner: &str) -> JetStreamSettings {
+        options(&format!("jetstream {{ {inner} }}")).unwrap().js
+    }
+
+    fn assert_refused(texts: &[&str], with: &str) {
+        for text in texts {
+            let error = options(text).unwrap_err().to_string();
+            assert!(error.contains(with), "{text}: {error}");
         }
-        options.js
+    }
+
+    #[test]
+    fn tuning_is_accepted_with_a_warning_each() {
+        let text = "PORT: 5, port: $PORT, Write_Deadline: '10s', server_metadata { rack: a }
+            jetstream { request_queue_limit: 9, limits { batch { max_msgs: 5 } } }
+            leafnodes { port: 7422, compression { mode: s2_auto, rtt_thresholds: ['10ms'] } }";
+        let options = options(text).unwrap();
+        let names: Vec<_> =
+            options.notices.iter().filter_map(|text| text.split('"').nth(1)).collect();
+        let expected =
+            ["write_deadline", "server_metadata", "request_queue_limit", "batch", "leafnodes"];
+        assert_eq!((options.port, names), (5, expected.to_vec()));
+    }
+
+    #[test]
+    fn a_variable_is_no_typo_if_it_is_used() {
+        assert_eq!(options("MINE: 5, port: $MINE").unwrap().port, 5);
+        assert_refused(&["MINE: 5, port: 5"], "unknown field");
+    }
+
+    #[test]
+    fn security_is_never_ignored() {
+        let known = [
+            "authorization { user: a, password: b }",
+            "Accounts { A {} }",
+            "tls {}",
+            "https_port: 1",
+            "jetstream { enabled: false, key: secret }",
+            "leafnodes { port: 1, authorization { user: a } }",
+            "websocket { port: 1, tls {} }",
+            "mqtt { no_auth_user: a }",
+            "WS: { tls {} }, websocket: $WS",
+            "no_auth_user: a, server_name: $no_auth_user",
+        ];
+        assert_refused(&known, "is not simulated: the bridge has no accounts");
+        assert_refused(&["write_deadline { tls {} }", "ws { port { tls {} } }"], "unknown field");
+        let hidden = ["max_subs: [{ tls {} }]", "server_metadata { tls { verify: true } }"];
+        assert_refused(&hidden, "not a block");
+        assert_refused(&["leafnodes: [{ tls {} }]"], "wants a block");
+    }
+
+    #[test]
+    fn clustering_is_refused_and_typos_stay_errors() {
+        assert_refused(
+            &["cluster {}", "gateway {}", "leafnodes { remotes: [] }"],
+            "--topology FILE",
+        );
+        let typos = [
+            "write_dedline: 1",
+            "authorisation {}",
+            "jetstream { write_deadline: 1 }",
+            "ws { prot: 1 }",
+        ];
+        assert_refused(&typos, "unknown field");
     }
 
     #[test]

@@ -187,9 +187,13 @@ impl Bridge {
     }
 
     /// Polls the engine whenever bytes have come, and whenever something is due.
-    pub(crate) async fn drive(self: Rc<Self>) {
+    /// Ends only if the input log cannot be written, and returns that error.
+    pub(crate) async fn drive(self: Rc<Self>) -> anyhow::Error {
         loop {
-            let result = self.engine.borrow_mut().poll();
+            let result = match self.engine.borrow_mut().poll() {
+                Ok(result) => result,
+                Err(error) => return error,
+            };
             for log_lines in result.log_lines {
                 self.log.debug(|| log_lines);
             }

@@ -15,6 +15,7 @@ use windtunnel::world::Topology;
 use super::clock::unix_ns;
 use super::control;
 use super::engine::{Engine, ServerName};
+use super::input_log::{FILE_NAME, StoredLog};
 use super::log::Log;
 use super::monitor::Monitor;
 use super::options::Options;
@@ -25,16 +26,17 @@ use super::{signals, topology};
 pub(crate) async fn server(options: &Options) -> Result<()> {
     let log = open_log(options)?;
     let seed = seed();
-    let name = options.name.clone().unwrap_or_else(|| server_id(seed));
+    let stored = if options.jetstream { open_store(&log, options)? } else { None };
+    // The server of a replayed world keeps the name that it made up in its first run.
+    let earlier = || stored.as_ref()?.topology()?.clusters.first()?.servers.first().cloned();
+    let name = options.name.clone().or_else(earlier).unwrap_or_else(|| server_id(seed));
     log.info("Starting nats-server");
     log.info(format!("  Version:  {SERVER_VERSION} (simulated by windtunnel, in memory)"));
     log.info(format!("  Name:     {name}"));
     if let Some(config) = &options.config {
         log.info(format!("Using configuration file: {}", config.display()));
     }
-    for notice in &options.notices {
-        log.warn(notice);
-    }
+    options.notices.iter().for_each(|notice| log.warn(notice));
     let clients = bind(&log, &options.host, options.port).await?;
     let port = clients.local_addr()?.port();
     let http_host = options.http_host.as_ref().unwrap_or(&options.host);
@@ -47,7 +49,7 @@ pub(crate) async fn server(options: &Options) -> Result<()> {
     let cluster = topology::cluster(&server_name.cluster, options.domain.clone(), settings);
     let topology =
         Topology { seed, clusters: vec![cluster], ..Topology::single(&server_name.cluster, &[]) };
-    let engine = Engine::new(topology)?;
+    let engine = start_engine(&log, topology, stored)?;
     let start = engine.world().now();
     let bridge = Bridge::new(engine, log);
     if options.jetstream {
@@ -76,6 +78,8 @@ pub(crate) async fn server(options: &Options) -> Result<()> {
 pub(crate) async fn topology(file: &Path, options: &Options) -> Result<()> {
     let log = open_log(options)?;
     let (topology, ports) = topology::read(file, seed()).map_err(anyhow::Error::msg)?;
+    options.notices.iter().for_each(|notice| log.warn(notice));
+    let stored = open_store(&log, options)?;
     let mut listeners = Vec::new();
     for port in ports {
         let listener = bind(&log, &port.host, i32::from(port.port)).await?;
@@ -86,7 +90,7 @@ pub(crate) async fn topology(file: &Path, options: &Options) -> Result<()> {
         ));
         listeners.push((port.server_name, listener));
     }
-    let engine = Engine::new(topology)?;
+    let engine = start_engine(&log, topology, stored)?;
     let bridge = Bridge::new(engine, log);
     for (server_name, listener) in listeners {
         bridge.listen(server_name, listener)?;
@@ -98,17 +102,36 @@ pub(crate) async fn topology(file: &Path, options: &Options) -> Result<()> {
     run(&bridge, None).await
 }
 
-/// Runs until a signal says to end.
+/// Opens the input log, if there is a store directory.
+fn open_store(log: &Log, options: &Options) -> Result<Option<StoredLog>> {
+    let stored = store_dir(options).map(|dir| StoredLog::open(&dir)).transpose();
+    stored.inspect_err(|error| log.fatal(format!("{error:#}")))
+}
+
+fn start_engine(log: &Log, topology: Topology, stored: Option<StoredLog>) -> Result<Engine> {
+    if stored.as_ref().is_some_and(|stored| stored.topology().is_some()) {
+        log.info("Replaying the input log");
+    }
+    Engine::new(topology, stored).inspect_err(|error| log.fatal(format!("{error:#}")))
+}
+
+/// Runs until a signal says to end, or the input log cannot be written.
 async fn run(bridge: &Rc<Bridge>, ports_file: Option<&Path>) -> Result<()> {
     let log = &bridge.log;
-    spawn_local(Rc::clone(bridge).drive());
-    let signal = signals::wait_for_shutdown(log).await?;
-    log.info(format!("Trapped \"{signal}\" signal"));
-    log.info("Initiating Shutdown...");
+    let driver = spawn_local(Rc::clone(bridge).drive());
+    let result = tokio::select! {
+        signal = signals::wait_for_shutdown(log) => {
+            log.info(format!("Trapped \"{}\" signal", signal?));
+            log.info("Initiating Shutdown...");
+            bridge.engine.borrow_mut().save()
+        }
+        error = driver => Err(error?),
+    };
     if let Some(file) = ports_file {
         // It may have been removed already.
         let _ = std::fs::remove_file(file);
     }
+    result.inspect_err(|error| log.fatal(format!("{error:#}")))?;
     log.info("Server Exiting..");
     Ok(())
 }
@@ -170,7 +193,11 @@ fn local_address(host: &str, port: u16) -> String {
 }
 
 fn store_dir(options: &Options) -> Option<PathBuf> {
-    options.store_dir.as_ref().map(|dir| dir.join("jetstream"))
+    options
+        .store_dir
+        .as_ref()
+        .filter(|dir| !dir.as_os_str().is_empty())
+        .map(|dir| dir.join("jetstream"))
 }
 
 fn announce_jetstream(log: &Log, options: &Options, port: u16) {
@@ -184,7 +211,7 @@ fn announce_jetstream(log: &Log, options: &Options, port: u16) {
     match store_dir(options) {
         Some(dir) => {
             log.info(format!("  Store Directory: \"{}\"", dir.display()));
-            log.info("  (accepted and not used: everything is kept in memory)");
+            log.info(format!("  Input Log:       {FILE_NAME}, replayed at the next start"));
         }
         None => log.info("  Store Directory: none, everything is kept in memory"),
     }

@@ -10,7 +10,9 @@ use windtunnel::world::{Cluster, ClusterLink, LinkKind, Topology};
 
 use super::engine::ServerName;
 
+/// Unknown fields are errors: one could be meant as a security setting.
 #[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
 struct Document {
     clusters: Vec<ClusterEntry>,
     #[serde(default)]
@@ -18,6 +20,7 @@ struct Document {
 }
 
 #[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
 struct ClusterEntry {
     name: String,
     #[serde(default)]
@@ -26,6 +29,7 @@ struct ClusterEntry {
 }
 
 #[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
 struct LinkEntry {
     kind: String,
     from: String,
@@ -33,6 +37,7 @@ struct LinkEntry {
 }
 
 #[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
 struct ServerEntry {
     name: String,
     host: String,

@@ -5,6 +5,7 @@
 PROGRAM is the real nats-server or the bridge: what is printed must be the same, without ports, times and names
 that servers make up.
 """
+import asyncio
 import glob
 import json
 import os
@@ -18,6 +19,8 @@ import tempfile
 import time
 import urllib.error
 import urllib.request
+
+import nats
 
 PROGRAM = os.path.abspath(sys.argv[1])
 LINE = re.compile(r"^\[\d+\] \d{4}/\d\d/\d\d \d\d:\d\d:\d\d\.\d{6} \[(INF|WRN|ERR|FTL|DBG|TRC)\] ?(.*)$")
@@ -40,6 +43,13 @@ class Server:
             flags += ["-c", self.path("server.conf")]
         self.err = open(self.path("stderr"), "w")
         self.process = subprocess.Popen([PROGRAM, *flags], stdout=self.err, stderr=self.err, cwd=self.dir)
+
+    def restart(self, sig):
+        """Ends the process with a signal, and starts it again with the same flags."""
+        self.end(sig)
+        self.err.close()
+        self.err = open(self.path("stderr"), "w")
+        self.process = subprocess.Popen(self.process.args, stdout=self.err, stderr=self.err, cwd=self.dir)
 
     def path(self, name):
         return os.path.join(self.dir, name)
@@ -295,6 +305,59 @@ def configuration():
         c.close()
 
 
+def tuning():
+    with Server(config="""
+            ANY: -1
+            listen: "127.0.0.1:-1"
+            http_port: $ANY
+            write_deadline: "10s"
+            max_connections: 1000
+            lame_duck_duration: "1m"
+            server_metadata { rack: a }
+            jetstream { store_dir: "DIR/js", request_queue_limit: 5000, limits { max_ha_assets: 10 } }
+            """) as s:
+        c = Client(s.ready())
+        say(some(c.info, "jetstream"))
+        c.close()
+
+
+def restarts():
+    """Streams, consumers and buckets in files come back, on another port; those in memory do not."""
+    async def connect(s):
+        address = s.ready()
+        c = Client(address)
+        say("port", c.info["port"] == address[1], json.loads(get(s.monitor() + "/varz")[2])["port"] == address[1])
+        c.close()
+        nc = await nats.connect("nats://%s:%d" % address, allow_reconnect=False)
+        return nc, nc.jetstream()
+
+    async def run(s):
+        nc, js = await connect(s)
+        await js.add_stream(name="FILE", subjects=["file"])
+        await js.add_stream(name="MEMORY", subjects=["memory"], storage="memory")
+        await js.create_key_value(bucket="config")
+        for n, sig in enumerate((signal.SIGTERM, signal.SIGKILL, signal.SIGTERM)):
+            await (await js.key_value("config")).put("round", b"%d" % n)
+            # A killed nats-server can lose the latest state of a consumer.
+            if sig == signal.SIGTERM:
+                await js.publish("file", b"work %d" % n)
+                [message] = await (await js.pull_subscribe("file", "worker")).fetch(1)
+                await message.ack_sync()
+            ack = await js.publish("file", b"last %d" % n, headers={"Nats-Msg-Id": str(n)})
+            s.restart(sig)
+            await nc.close()
+            nc, js = await connect(s)
+            say(sig.name, sorted(info.config.name for info in await js.streams_info()))
+            say(ack.seq, (await js.get_msg("FILE", ack.seq)).data, (await (await js.key_value("config")).get("round")).value)
+            say("duplicate", (await js.publish("file", b"again", headers={"Nats-Msg-Id": str(n)})).duplicate)
+            worker = await js.consumer_info("FILE", "worker")
+            say("worker", worker.ack_floor.stream_seq, worker.num_ack_pending, worker.num_pending, worker.num_waiting)
+        await nc.close()
+
+    with Server("-a", "127.0.0.1", "-p", "-1", "-m", "-1", "-js", "-sd", "DIR/js") as s:
+        asyncio.run(run(s))
+
+
 def refusals():
     def refused(what, *words, config=None, must_say=()):
         with Server(*words, config=config) as s:
@@ -317,6 +380,6 @@ def refusals():
     busy.close()
 
 
-for part in (flags, other_ways_of_writing, monitoring, configuration, refusals):
+for part in (flags, other_ways_of_writing, monitoring, configuration, tuning, restarts, refusals):
     print("section", part.__name__, flush=True)
     part()

@@ -29,6 +29,8 @@ pub(crate) enum Value {
 pub(crate) struct Entry {
     pub(crate) key: String,
     pub(crate) item: Item,
+    /// True if a `$key` refers to it. Then nats-server accepts it under any key.
+    pub(crate) is_variable: bool,
     location: Location,
 }
 

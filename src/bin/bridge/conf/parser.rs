@@ -131,7 +131,7 @@ impl Parser<'_> {
                     self.next();
                 }
                 let item = self.item()?;
-                vec![Entry { key: key.to_ascii_lowercase(), item, location }]
+                vec![Entry { key: key.to_ascii_lowercase(), item, is_variable: false, location }]
             };
             if let Some(scope) = self.scopes.last_mut() {
                 scope.extend(entries);
@@ -264,8 +264,9 @@ impl Parser<'_> {
     /// Returns the value of a variable: a key of this block, of one around it, or of the environment.
     fn variable(&mut self, name: &str) -> Result<Item> {
         let key = name.to_ascii_lowercase();
-        let found = self.scopes.iter().rev().flat_map(|scope| scope.iter().rev());
+        let found = self.scopes.iter_mut().rev().flat_map(|scope| scope.iter_mut().rev());
         if let Some(entry) = found.into_iter().find(|entry| entry.key == key) {
+            entry.is_variable = true;
             self.copied += count(&entry.item);
             if self.copied > MAX_COPIES {
                 let what = format!("variables stand for more than {MAX_COPIES} values");
