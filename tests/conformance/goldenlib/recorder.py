@@ -35,7 +35,10 @@ class Recorder:
         self.literals = set()
         self.settled = False
         self.restarted = False
-        self.alone = all(c.get("servers", 1) == 1 for c in source["topology"]["clusters"])
+        topology = source["topology"]
+        # single servers with gateways are clustered, too
+        self.alone = (all(c.get("servers", 1) == 1 for c in topology["clusters"])
+                      and not any(link.get("kind") == "gateway" for link in topology.get("links", [])))
         self._collect_literals(source["steps"])
 
     def _collect_literals(self, v):
