@@ -4,9 +4,11 @@ use std::sync::Arc;
 
 use crate::client::{Behaviour, Client, ClientConfig, Wire};
 use crate::kernel::{EventId, LinkSpec, ProcId, Sim, Span, Time};
-use crate::server::{LeafRemote, Server, ServerConfig};
+use crate::server::Server;
 
-use super::{ClientSpec, Cluster, Input, Node, NodeInput, Role, Topology, TopologyError, World};
+use super::{
+    ClientSpec, ClusterLink, Input, Node, NodeInput, Role, Topology, TopologyError, World,
+};
 
 /// The time for the servers to connect and elect a leader before a world is shown.
 const SETTLE: Span = Span::secs(3);
@@ -60,20 +62,14 @@ impl World {
             sim: Sim::new(topology.seed, default, keep_events),
             topology: Arc::clone(&topology),
             names: Arc::default(),
+            members: Arc::default(),
             clusters: Arc::default(),
             short_names: Arc::default(),
             removed: Arc::default(),
             record: Some(Box::default()),
         };
         world.sim.idle_until(topology.start);
-        for (index, cluster) in topology.clusters.iter().enumerate() {
-            world.add_servers(index, cluster);
-        }
-        world.prepare_cluster_links();
-        let servers = world.sim.slots().len();
-        for process in 0..servers {
-            world.sim.start(ProcId(process as u32));
-        }
+        world.start_new_servers();
         world.settle(SETTLE, guard)?;
         for client in &topology.clients {
             world.add_client(client);
@@ -125,76 +121,52 @@ impl World {
         }
     }
 
-    fn add_servers(&mut self, index: usize, cluster: &Cluster) {
-        let first = self.sim.slots().len() as u32;
-        let name_of = |name: &String| Arc::<str>::from(name.as_str());
-        let members: Vec<(ProcId, Arc<str>)> = cluster
-            .servers
-            .iter()
-            .enumerate()
-            .map(|(n, name)| (ProcId(first + n as u32), name_of(name)))
-            .collect();
-        for (n, (me, name)) in members.iter().enumerate() {
-            let config = ServerConfig {
-                name: Arc::clone(name),
-                cluster: name_of(&cluster.name),
-                domain: cluster.domain.as_ref().map(name_of),
-                members: members.clone(),
-                me: *me,
-                leafs: self.hubs_of(index, n),
-                settings: cluster.settings.get(&**name).cloned().unwrap_or_default(),
-            };
-            let full = format!("{}/{name}", cluster.name);
-            self.add(&full, name, index, Node::Server(Box::new(Server::new(config))));
-        }
-        for (a, _) in &members {
-            for (b, _) in members.iter().filter(|(b, _)| b > a) {
-                self.sim.prepare_link(*a, *b, cluster.route);
+    /// Creates the processes of the topology's servers that have none yet, with the links that they need,
+    /// and starts them. Such servers are the last ones of their clusters.
+    pub(super) fn start_new_servers(&mut self) {
+        let topology = Arc::clone(&self.topology);
+        // Configurations name other servers, so all get their numbers before the first is created.
+        let first = self.sim.slots().len();
+        let mut new: Vec<(usize, usize)> = Vec::new();
+        let members = Arc::make_mut(&mut self.members);
+        members.resize(topology.clusters.len(), Vec::new());
+        for (index, (cluster, processes)) in topology.clusters.iter().zip(members).enumerate() {
+            for server in processes.len()..cluster.servers.len() {
+                processes.push(ProcId((first + new.len()) as u32));
+                new.push((index, server));
             }
         }
-    }
-
-    /// Returns the processes of a cluster's servers: they are numbered in the order of the topology.
-    pub(super) fn processes_of(&self, cluster: usize) -> impl Iterator<Item = ProcId> + use<> {
-        let count = |c: &Cluster| c.servers.len() as u32;
-        let first: u32 = self.topology.clusters.iter().take(cluster).map(count).sum();
-        let len = self.topology.clusters.get(cluster).map_or(0, count);
-        (first..first + len).map(ProcId)
-    }
-
-    /// Returns the hubs that a server of a cluster is a leaf of. The servers of a leaf begin with different
-    /// servers of the hub.
-    fn hubs_of(&self, cluster: usize, server: usize) -> Vec<LeafRemote> {
-        let Some(name) = self.topology.clusters.get(cluster).map(|cluster| &cluster.name) else {
-            return Vec::new();
-        };
-        let subjects = |list: &Vec<String>| list.iter().map(|s| s.as_str().into()).collect();
-        let hubs = self.topology.links.iter().filter(|link| link.from == *name);
-        hubs.filter_map(|link| {
-            let mut servers: Vec<ProcId> =
-                self.processes_of(self.cluster_index(&link.to)?).collect();
-            let first = server % servers.len().max(1);
-            servers.rotate_left(first);
-            Some(LeafRemote {
-                cluster: link.to.as_str().into(),
-                servers,
-                deny_imports: subjects(&link.deny_imports),
-                deny_exports: subjects(&link.deny_exports),
-            })
-        })
-        .collect()
-    }
-
-    /// Prepares the links between the servers of connected clusters.
-    fn prepare_cluster_links(&mut self) {
-        let topology = Arc::clone(&self.topology);
+        let mut added = Vec::new();
+        for (index, server) in new {
+            let Some(config) = self.server_config(index, server) else { continue };
+            let name = Arc::clone(&config.name);
+            let full = format!("{}/{name}", config.cluster);
+            let process =
+                self.add(&full, &name, index, Node::Server(Box::new(Server::new(config))));
+            for earlier in self.processes_of(index).take(server) {
+                self.sim.prepare_link(earlier, process, topology.clusters[index].route);
+            }
+            added.push(process);
+        }
         for link in &topology.links {
-            let (from, to) = (self.cluster_index(&link.from), self.cluster_index(&link.to));
-            let (Some(from), Some(to)) = (from, to) else { continue };
-            for a in self.processes_of(from) {
-                for b in self.processes_of(to) {
-                    self.sim.prepare_link(a, b, link.link);
-                }
+            self.prepare_cluster_link(link, |a, b| added.contains(&a) || added.contains(&b));
+        }
+        for process in added {
+            self.sim.start(process);
+        }
+    }
+
+    /// Prepares the links between those pairs of servers of two connected clusters that are new.
+    pub(super) fn prepare_cluster_link(
+        &mut self,
+        link: &ClusterLink,
+        is_new: impl Fn(ProcId, ProcId) -> bool,
+    ) {
+        let (from, to) = (self.cluster_index(&link.from), self.cluster_index(&link.to));
+        let (Some(from), Some(to)) = (from, to) else { return };
+        for a in self.processes_of(from) {
+            for b in self.processes_of(to).filter(|b| is_new(a, *b)) {
+                self.sim.prepare_link(a, b, link.link);
             }
         }
     }
@@ -203,11 +175,7 @@ impl World {
         let Some(index) = self.cluster_index(&spec.cluster) else { return };
         let cluster = &self.topology.clusters[index];
         let access = cluster.access;
-        let mut servers: Vec<ProcId> = cluster
-            .servers
-            .iter()
-            .filter_map(|server| self.process(&format!("{}/{server}", cluster.name)))
-            .collect();
+        let mut servers: Vec<ProcId> = self.processes_of(index).collect();
         let first = match &spec.server {
             Some(server) => cluster.servers.iter().position(|name| name == server).unwrap_or(0),
             // In turn, so that the clients are spread over the servers.

@@ -14,6 +14,7 @@ mod limits;
 mod node;
 pub mod results;
 pub mod scenes;
+mod server_config;
 mod short_names;
 mod sourcing_view;
 mod topology;
@@ -55,6 +56,8 @@ pub struct World {
     sim: Sim<Node>,
     topology: Arc<Topology>,
     names: Arc<BTreeMap<Arc<str>, ProcId>>,
+    /// For each cluster of the topology, the processes of its servers.
+    members: Arc<Vec<Vec<ProcId>>>,
     /// For each process, the cluster it belongs or connects to.
     clusters: Arc<Vec<usize>>,
     /// For each process, its name without the cluster.
