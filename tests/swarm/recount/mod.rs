@@ -135,8 +135,9 @@ impl Recount {
         let lasting =
             || configs.iter().filter(|config| !told.deleted_streams.contains(&config.name));
         // Several clusters can have a stream for a subject; a client publishes to that of its own.
-        let stream_of = |client, subject: &str| {
+        let stream_of = |client, subject: &str, deleted_so_far: &BTreeSet<String>| {
             let all = views.iter().filter_map(|view| Some((view.cluster, view.config()?)));
+            let all = all.filter(|(_, config)| !deleted_so_far.contains(&config.name));
             let own =
                 all.filter(|(_, config)| config.subjects.iter().any(|own| matches(own, subject)));
             let (_, config) =

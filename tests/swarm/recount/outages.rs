@@ -1,11 +1,11 @@
 //! Finds the outages again, afterwards, from the list of each client's publishes and what came of them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel::kernel::{EventId, ProcId, Span, Time};
 use windtunnel::nats::protocol::{ClientOp, ServerOp};
-use windtunnel::server::Frame;
-use windtunnel::world::{EventKind, World};
+use windtunnel::server::{self, Frame};
+use windtunnel::world::{EventKind, Note, World};
 
 /// The time after which a client gives up a publish.
 const TIMEOUT: Span = Span::secs(5);
@@ -26,17 +26,19 @@ struct Try {
     is_answered: bool,
 }
 
-/// Returns the outages of a world, for the subjects of which `stream_of` knows the stream.
+/// Returns the outages of a world, for the subjects of which `stream_of` knows the stream. It gets the
+/// streams that were deleted before the publish.
 pub(super) fn outages(
     world: &World,
-    stream_of: impl Fn(ProcId, &str) -> Option<String>,
+    stream_of: impl Fn(ProcId, &str, &BTreeSet<String>) -> Option<String>,
 ) -> Vec<Outage> {
     let (mut tries, mut under_way) = (BTreeMap::new(), BTreeMap::new());
+    let mut deleted = BTreeSet::new();
     for event in world.sim().trace().iter() {
         match &event.kind {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
                 if let Some((reply, stream)) =
-                    message.reply.clone().zip(stream_of(event.place, &message.subject))
+                    message.reply.clone().zip(stream_of(event.place, &message.subject, &deleted))
                 {
                     let (sent, ended) = (event.at, event.at + TIMEOUT);
                     tries.insert(
@@ -55,6 +57,9 @@ pub(super) fn outages(
                     (one.ended, one.end) = (event.at, Some(event.id));
                     one.is_answered = answer.status().is_none();
                 }
+            }
+            EventKind::Note(Note::Server(server::Note::StreamDeleted { stream, .. })) => {
+                deleted.insert(stream.to_string());
             }
             EventKind::Crashed { .. } => {
                 for (_, one) in tries.iter_mut().filter(|((client, _), _)| *client == event.place) {
