@@ -108,6 +108,23 @@ fn a_mirror_of_a_stream_that_forgets_what_is_acknowledged_loses_nothing() {
 }
 
 #[test]
+fn a_single_replica_of_a_work_queue_removes_what_is_mirrored_without_a_meta_leader() {
+    let mut cluster = Cluster::of(2).stream("S", r#""retention":"workqueue""#);
+    let host = cluster.leader("S");
+    // Servers take turns, so the second of these is beside the queue.
+    cluster.client("app").create_stream(r#"{"name":"OTHER"}"#);
+    cluster.client("app").create_stream(r#"{"name":"M","mirror":{"name":"S"}}"#);
+    cluster.pass(Span::secs(2));
+    assert_eq!(cluster.leader("M"), host);
+    let other = cluster.followers("S").remove(0);
+    cluster.server(&other).crash();
+    cluster.pass(Span::secs(20));
+    cluster.client("app").publish(2);
+    cluster.pass(Span::secs(5));
+    assert_eq!((cluster.messages("S"), cluster.messages("M")), (0, 2));
+}
+
+#[test]
 fn the_consumer_on_an_ordinary_origin_is_hidden() {
     let mut cluster = with_streams(&[ORIGIN, MIRROR]);
     cluster.pass(Span::secs(1));

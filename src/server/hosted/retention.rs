@@ -52,8 +52,13 @@ impl LedStream<'_> {
         (first, last): (u64, u64),
         effects: &mut Effects,
     ) {
+        // A later sweep would leave what only a mirror has taken from a single replica. That need not wait:
+        // no client has a consumer on it that its server does not know.
+        let is_single_queue =
+            self.group.is_none() && self.stream.config().retention == Retention::WorkQueue;
         let released = self.consumers.get(consumer);
-        let Some(released) = released.filter(|_| self.may_remove(cx, cluster)) else {
+        let Some(released) = released.filter(|_| is_single_queue || self.may_remove(cx, cluster))
+        else {
             return;
         };
         let there = self.stream.store().iter_from(first).take_while(|m| m.seq <= last);
