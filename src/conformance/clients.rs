@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::kernel::{ProcState, Span};
+use crate::kernel::Span;
 use crate::nats::Message;
 use crate::nats::codec::{write_client_op, write_server_op};
 use crate::nats::protocol::{ClientOp, ServerOp};
@@ -155,22 +155,6 @@ impl Clients {
         }
         let first = subs.iter().filter_map(|s| Some((self.subs[s].queue.front()?.0, s))).min()?.1;
         self.subs.get_mut(first)?.queue.pop_front().map(|(_, message)| message)
-    }
-
-    /// Returns whether all routes and leaf links are up and, if there is a quorum, the meta group has a
-    /// leader.
-    pub(super) fn has_recovered(&self) -> bool {
-        let up: Vec<_> =
-            self.world.servers().filter(|(_, state, _)| *state == ProcState::Up).collect();
-        up.iter().all(|(_, _, server)| {
-            let members = &server.config().members;
-            let here = up.iter().filter(|(id, ..)| members.iter().any(|(m, _)| m == id)).count();
-            let quorum = here * 2 > members.len();
-            let led = server.meta().is_none_or(|meta| !quorum || meta.leader().is_some());
-            let hubs = server.config().leafs.len();
-            let joined = server.router().leafs().filter(|leaf| leaf.is_spoke).count();
-            led && server.router().peers().count() + 1 == here && joined == hubs
-        })
     }
 }
 

@@ -62,11 +62,25 @@ fn topology(case: &CaseTopology) -> Result<Topology, String> {
         })
         .collect();
     for CaseLink { kind, from, to } in &case.links {
-        if kind != "leafnode" {
-            return Err(format!("links of the kind {kind} are not simulated yet"));
-        }
+        let joined = match kind.as_str() {
+            "leafnode" => ClusterLink::leaf(from, to),
+            "gateway" => ClusterLink::gateway(from, to),
+            _ => return Err(format!("there is no kind of link {kind:?}")),
+        };
         let link = LinkSpec::latency(Span::micros(500));
-        topology.links.push(ClusterLink { link, ..ClusterLink::leaf(from, to) });
+        topology.links.push(ClusterLink { link, ..joined });
+    }
+    // As in the recordings, only the servers of a super-cluster have tags.
+    let has_gateways = |name: &str| {
+        case.links
+            .iter()
+            .any(|link| link.kind == "gateway" && (link.from == name || link.to == name))
+    };
+    for cluster in topology.clusters.iter_mut().filter(|cluster| has_gateways(&cluster.name)) {
+        for server in &cluster.servers {
+            let tags = vec![format!("region:{}", cluster.name), format!("server:{server}")];
+            cluster.settings.entry(server.clone()).or_default().tags = tags;
+        }
     }
     Ok(topology)
 }
@@ -387,7 +401,7 @@ impl Run {
         let starts = kind == "start_server";
         let done = self.clients.wait(Span::secs(20), |clients| {
             let up = clients.world.sim().state(id) != Some(ProcState::Down);
-            up == starts && (!starts || clients.has_recovered())
+            up == starts && (!starts || clients.world.is_ready())
         });
         if !done {
             return Err("the fault does not come to an end".into());

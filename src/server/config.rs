@@ -1,5 +1,6 @@
 //! The configuration of a server, which it gets before it starts.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{ProcId, Span};
@@ -10,18 +11,22 @@ use super::settings::{JetStreamSettings, ServerSettings};
 /// The configuration of a server.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerConfig {
-    /// Its name, unique in its cluster.
+    /// Its name, unique in its cluster and its super-cluster.
     pub name: Arc<str>,
     /// The cluster's name.
     pub cluster: Arc<str>,
     /// Its JetStream domain.
     pub domain: Option<Arc<str>>,
-    /// All servers of the cluster, this one included, with their names. A single server is no cluster.
+    /// All servers of the cluster, this one included, with their names.
     pub members: Vec<(ProcId, Arc<str>)>,
     /// Its own process.
     pub me: ProcId,
     /// The hubs that it is a leaf of.
     pub leafs: Vec<LeafRemote>,
+    /// The other clusters of its super-cluster, nearest first.
+    pub gateways: Vec<GatewayRemote>,
+    /// The tags of those servers of the cluster and super-cluster that have any.
+    pub tags: BTreeMap<ProcId, Vec<String>>,
     /// The settings of its configuration file.
     pub settings: ServerSettings,
 }
@@ -39,15 +44,62 @@ pub struct LeafRemote {
     pub deny_exports: Vec<Subject>,
 }
 
+/// Another cluster of a server's super-cluster.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct GatewayRemote {
+    /// Its name.
+    pub cluster: Arc<str>,
+    /// Its servers, with their names.
+    pub servers: Vec<(ProcId, Arc<str>)>,
+    /// The other clusters as seen from there, nearest first. A real server sends them with each API request.
+    pub nearest: Vec<Arc<str>>,
+}
+
 impl ServerConfig {
-    /// Returns whether the server is a member of a cluster.
+    /// Returns whether the server shares its JetStream with others. A single server without gateways does
+    /// not, and has no meta group.
     pub fn is_clustered(&self) -> bool {
-        self.members.len() > 1
+        self.members.len() > 1 || !self.gateways.is_empty()
     }
 
-    /// Returns the name of a server of the cluster; empty for other processes.
+    /// Returns all servers of its JetStream, with their names: those of its cluster, then those of the other
+    /// clusters of its super-cluster. They form the meta group.
+    pub fn peers(&self) -> impl Iterator<Item = &(ProcId, Arc<str>)> {
+        self.members.iter().chain(self.gateways.iter().flat_map(|remote| &remote.servers))
+    }
+
+    /// Returns whether a process is a server of its own cluster.
+    pub(crate) fn is_member(&self, process: ProcId) -> bool {
+        self.members.iter().any(|(id, _)| *id == process)
+    }
+
+    fn remote_of(&self, server: ProcId) -> Option<&GatewayRemote> {
+        self.gateways.iter().find(|remote| remote.servers.iter().any(|(id, _)| *id == server))
+    }
+
+    /// Returns the cluster of a server of its JetStream.
+    pub(crate) fn cluster_of(&self, server: ProcId) -> &Arc<str> {
+        self.remote_of(server).map_or(&self.cluster, |remote| &remote.cluster)
+    }
+
+    /// Returns the servers of a cluster of its JetStream; none for other names.
+    pub(crate) fn servers_in(&self, cluster: &str) -> impl Iterator<Item = ProcId> {
+        self.peers().map(|(id, _)| *id).filter(move |id| **self.cluster_of(*id) == *cluster)
+    }
+
+    /// Returns all clusters of its JetStream: that of a server, then the others by their distance from it.
+    pub(crate) fn clusters_near(&self, server: ProcId) -> Vec<&str> {
+        let mut all = vec![&**self.cluster_of(server)];
+        match self.remote_of(server) {
+            Some(remote) => all.extend(remote.nearest.iter().map(|cluster| &**cluster)),
+            None => all.extend(self.gateways.iter().map(|remote| &*remote.cluster)),
+        }
+        all
+    }
+
+    /// Returns the name of a server of its JetStream; empty for other processes.
     pub(crate) fn member_name(&self, process: ProcId) -> &str {
-        let found = self.members.iter().find(|(id, _)| *id == process);
+        let found = self.peers().find(|(id, _)| *id == process);
         found.map_or("", |(_, name)| name)
     }
 
@@ -76,6 +128,8 @@ impl ServerConfig {
             members: (0..servers).map(|id| (ProcId(id), format!("n{id}").into())).collect(),
             me: ProcId(0),
             leafs: Vec::new(),
+            gateways: Vec::new(),
+            tags: BTreeMap::new(),
             settings: ServerSettings::default(),
         }
     }

@@ -1,5 +1,5 @@
 //! The front end of the `$JS.API`: the server that a client is connected to receives its request and forwards
-//! it to every server of the cluster; the one that is responsible answers it.
+//! it to every server of the cluster or super-cluster; the one that is responsible answers it.
 //!
 //! All others stay silent, so a request for which no server is responsible is never answered.
 
@@ -102,7 +102,7 @@ impl Front {
         let (subject, headers) = (Arc::clone(subject), message.headers.clone());
         let payload = message.payload.clone();
         let request = Message { subject, reply: Some(reply), headers, payload };
-        server.cluster.router.routes.broadcast(server.cx, &RouteOp::system(request.clone()));
+        server.cluster.router.routes.announce(server.cx, RouteOp::system(request.clone()));
         request
     }
 

@@ -54,13 +54,28 @@ impl Server {
     /// Handles a frame of another server of the cluster.
     pub(super) fn handle_route_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: RouteOp) {
         let Some(peer) = self.cluster.router.routes.record_activity(conn) else { return };
+        self.handle_peer_op(cx, peer, op);
+    }
+
+    /// Handles an operation of another server of the cluster, or one that is relayed from another cluster.
+    pub(super) fn handle_peer_op(&mut self, cx: &mut Context<'_>, peer: ProcId, op: RouteOp) {
         match op {
+            RouteOp::Relayed(relayed) => self.handle_peer_op(cx, relayed.from, relayed.op.clone()),
             RouteOp::Proposal(command) => {
                 if self.cluster.leads_meta() {
                     self.propose_meta(cx, (*command).clone());
                 }
             }
-            RouteOp::Message { account: Account::Global, message, to, queues, plain, origin } => {
+            RouteOp::Message {
+                account: Account::Global,
+                message,
+                to,
+                queues,
+                plain,
+                origin,
+                reply_to,
+            } => {
+                self.expect_reply(cx, &message, reply_to.as_ref());
                 let to = to.as_ref().unwrap_or(&message.subject);
                 let (queues, leaf) = (&*queues, origin.as_ref());
                 self.route(cx, to, &message, Origin::Route { from: peer, queues, plain, leaf });
@@ -135,7 +150,7 @@ impl Server {
     fn system_message(&mut self, cx: &mut Context<'_>, from: ProcId, message: &Message) {
         let Self { cluster, streams, .. } = self;
         if message.subject.starts_with("$SYS.SERVER.") {
-            cluster.router.routes.goodbye(cx.now(), from);
+            cluster.router.goodbye(cx, from);
             let groups = streams.members().map(|(_, member)| member);
             let members = cluster.meta.iter_mut().chain(groups);
             return members.for_each(|member| member.raft.mark_stopped(from.0));
@@ -181,7 +196,10 @@ impl Server {
             None => false,
         };
         // Only the server that a client is connected to receives its request.
-        if *is_api && !only_traced && !matches!(origin, Origin::Route { .. }) {
+        if *is_api
+            && !only_traced
+            && !matches!(origin, Origin::Route { .. } | Origin::Gateway { .. })
+        {
             self.api_request(cx, message, subject, origin.conn());
         }
         let mut delivered = usize::from(*is_api);
@@ -257,7 +275,10 @@ impl Server {
         let is_later = match target {
             Target::Stream(_) => is_deep || matches!(origin, Origin::Consumer),
             Target::Consumer(..) => is_deep,
-            Target::Sourcing(..) => !matches!(origin, Origin::Route { .. } | Origin::Leaf { .. }),
+            Target::Sourcing(..) => !matches!(
+                origin,
+                Origin::Route { .. } | Origin::Leaf { .. } | Origin::Gateway { .. }
+            ),
             _ => false,
         };
         if is_later {
@@ -307,7 +328,9 @@ impl Server {
             Target::Transfer(key) => {
                 self.with_front(cx, |front, server| front.transfer_message(server, key, message))
             }
-            Target::Route(_) | Target::RouteLeaf(..) | Target::Leaf(_) => return false,
+            Target::Route(_) | Target::RouteLeaf(..) | Target::Leaf(_) | Target::Gateway(_) => {
+                return false;
+            }
         }
         true
     }

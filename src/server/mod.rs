@@ -15,6 +15,7 @@ mod disk;
 mod execute;
 mod frame;
 mod front;
+mod gateway_ops;
 mod hosted;
 mod leadership;
 mod machine;
@@ -46,9 +47,10 @@ use front::Front;
 use hosted::Streams;
 use router::Target;
 
-pub use config::{LeafRemote, ServerConfig};
+pub use config::{GatewayRemote, LeafRemote, ServerConfig};
 pub use frame::{
-    Account, CLIENT_PORT, Frame, LEAF_PORT, LeafInfo, LeafOp, ROUTE_PORT, RaftFrame, RouteOp,
+    Account, CLIENT_PORT, Frame, GATEWAY_PORT, GatewayOp, LEAF_PORT, LeafInfo, LeafOp, ROUTE_PORT,
+    RaftFrame, Relayed, RouteOp,
 };
 pub use hosted::{Damage, HostedConsumer, HostedSourcing, HostedStream, Record, Sourcings};
 pub use machine::Condition;
@@ -57,7 +59,7 @@ pub use meta::{
 };
 pub use note::{ConsumerNote, Delivery, Note, Redelivery, Removal, SourcingNote};
 pub use raft_member::{GroupEntry, GroupRaft, GroupState, META, Member};
-pub use router::{ClientConn, Clients, DOMAIN_QUEUE, LeafView, Router, Traffic};
+pub use router::{ClientConn, Clients, DOMAIN_QUEUE, GatewayView, LeafView, Router, Traffic};
 pub use settings::{JetStreamSettings, ServerSettings};
 pub use stimulus::ServerStimulus;
 pub use timer::Timer;
@@ -121,6 +123,7 @@ impl Server {
         for remote in 0..config.leafs.len() {
             self.cluster.router.dial_hub(cx, remote);
         }
+        self.cluster.router.dial_gateways(cx);
         self.start_groups(cx);
     }
 
@@ -173,6 +176,9 @@ impl Server {
             ServerStimulus::Frame { conn, frame: Frame::Leaf(op) } => {
                 self.handle_leaf_op(cx, conn, op)
             }
+            ServerStimulus::Frame { conn, frame: Frame::Gateway(op) } => {
+                self.handle_gateway_op(cx, conn, op)
+            }
             ServerStimulus::Frame { frame: Frame::Server(_), .. } => {}
             ServerStimulus::Timer(timer) => self.timer(cx, timer),
             ServerStimulus::Stop => self.stop(cx),
@@ -197,6 +203,12 @@ impl Server {
             Timer::Dial(peer) => router.routes.dial(cx, peer),
             Timer::DialLeaf(remote) => router.dial_hub(cx, remote),
             Timer::LeafDialTimeout(remote, conn) => router.dial_timed_out(cx, remote, conn),
+            Timer::DialGateway(cluster) => router.dial_gateway(cx, &cluster),
+            Timer::GatewayDialTimeout(conn) => router.gateway_dial_timed_out(cx, conn),
+            Timer::ReplyWindow => {
+                let change = router.end_reply_window();
+                self.change_interest(cx, Vec::from_iter(change));
+            }
             Timer::Refuse(_)
             | Timer::RefuseOffline
             | Timer::Gather(_)

@@ -25,7 +25,8 @@ impl Server {
     pub(super) fn start_groups(&mut self, cx: &mut Context<'_>) {
         let config = Arc::clone(&self.cluster.config);
         if config.is_clustered() {
-            let peers: Vec<ProcId> = config.members.iter().map(|(id, _)| *id).collect();
+            let mut peers: Vec<ProcId> = config.peers().map(|(id, _)| *id).collect();
+            peers.sort();
             if self.cluster.meta.is_some() {
                 self.with_group(cx, &META.into(), GroupCall::Restart { on_disk: true });
             } else {

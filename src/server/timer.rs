@@ -53,6 +53,12 @@ pub enum Timer {
     RefuseOffline,
     /// The next check whether a replica of a stream has caught up and can answer direct gets.
     Direct(Arc<str>),
+    /// The next dial to another cluster of the super-cluster.
+    DialGateway(Arc<str>),
+    /// The timeout of a dial to a server of such a cluster.
+    GatewayDialTimeout(ConnId),
+    /// The end of the time in which a reply goes to another cluster whose interest is not known.
+    ReplyWindow,
 }
 
 /// A deadline with the timer that is set for it.
@@ -85,18 +91,22 @@ impl Fold for Timer {
             | Self::Sourcing(name)
             | Self::Refuse(name)
             | Self::Direct(name)
+            | Self::DialGateway(name)
             | Self::Transfer(name)
             | Self::Sweep(name) => digest.bytes(name.as_bytes()),
             Self::Consumer(stream, consumer) => {
                 digest.bytes(stream.as_bytes());
                 digest.bytes(consumer.as_bytes());
             }
-            Self::Ping(conn) | Self::LeafDialTimeout(_, conn) => digest.word(conn.0),
+            Self::Ping(conn) | Self::LeafDialTimeout(_, conn) | Self::GatewayDialTimeout(conn) => {
+                digest.word(conn.0)
+            }
             Self::Dial(peer) => digest.word(u64::from(peer.0)),
             Self::DialLeaf(remote) => digest.word(*remote as u64),
             Self::Gather(id) | Self::GatherConsumers(id) => digest.word(*id),
             Self::Later
             | Self::Move
+            | Self::ReplyWindow
             | Self::Written
             | Self::Leave
             | Self::Exit

@@ -30,7 +30,7 @@ impl Server {
         hosted: &HostedStream,
         request: &StreamInfoRequest,
     ) -> Answer {
-        hosted.answer_info(now, &self.cluster, endpoint, request)
+        hosted.answer_info(now, &self.cluster, endpoint, request, self.cluster.config.me)
     }
     /// Returns the API's information about a consumer, as its replica knows it.
     pub fn consumer_info(&self, now: Time, stream: &str, consumer: &str) -> Option<ConsumerInfo> {

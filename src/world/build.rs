@@ -71,6 +71,13 @@ impl World {
         world.sim.idle_until(topology.start);
         world.start_new_servers();
         world.settle(SETTLE, guard)?;
+        // The first campaign ends before distant clusters are connected, and the next takes seconds.
+        while !world.is_ready()
+            && world.has_gateways()
+            && world.now() < topology.start + SETUP_LIMIT
+        {
+            world.settle(Span::millis(500), guard)?;
+        }
         for client in &topology.clients {
             world.add_client(client);
         }
@@ -98,6 +105,10 @@ impl World {
         }
         world.with_record(super::results::Record::begin);
         Ok(world)
+    }
+
+    fn has_gateways(&self) -> bool {
+        self.servers().any(|(_, _, server)| !server.config().gateways.is_empty())
     }
 
     /// Runs for some time.

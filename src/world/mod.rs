@@ -12,6 +12,7 @@ mod input;
 mod leaf_layout;
 mod limits;
 mod node;
+mod ready;
 pub mod results;
 pub mod scenes;
 mod server_config;

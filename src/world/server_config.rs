@@ -1,12 +1,13 @@
 //! The configuration of each server, derived from the topology: what an operator would write into its
 //! configuration file.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::ProcId;
-use crate::server::{LeafRemote, ServerConfig};
+use crate::server::{GatewayRemote, LeafRemote, ServerConfig};
 
-use super::World;
+use super::{LinkKind, World};
 
 impl World {
     /// Returns the processes of a cluster's servers, in the order of the topology. They need not be numbered
@@ -19,8 +20,7 @@ impl World {
     /// into the topology's clusters, `server` one into that cluster's servers.
     pub(super) fn server_config(&self, cluster: usize, server: usize) -> Option<ServerConfig> {
         let spec = self.topology.clusters.get(cluster)?;
-        let names = spec.servers.iter().map(|name| Arc::<str>::from(name.as_str()));
-        let members: Vec<(ProcId, Arc<str>)> = self.processes_of(cluster).zip(names).collect();
+        let members = self.named_servers(cluster);
         let (me, name) = members.get(server)?.clone();
         Some(ServerConfig {
             settings: spec.settings.get(&*name).cloned().unwrap_or_default(),
@@ -30,14 +30,56 @@ impl World {
             members,
             me,
             leafs: self.hubs_of(&spec.name, server),
+            gateways: self.gateways_of(&spec.name),
+            tags: self.tags_in(cluster),
         })
+    }
+
+    /// Returns the servers of a cluster with their names.
+    fn named_servers(&self, cluster: usize) -> Vec<(ProcId, Arc<str>)> {
+        let names = self.topology.clusters.get(cluster).into_iter().flat_map(|spec| &spec.servers);
+        self.processes_of(cluster).zip(names.map(|name| name.as_str().into())).collect()
+    }
+
+    /// Returns the other clusters of a cluster's super-cluster, nearest first.
+    fn gateways_of(&self, cluster: &str) -> Vec<GatewayRemote> {
+        let nearest =
+            |cluster: &str| self.topology.gateways_of(cluster).into_iter().map(|(name, _)| name);
+        let remote = |name: &str| {
+            let servers = self.named_servers(self.cluster_index(name)?);
+            Some(GatewayRemote {
+                cluster: name.into(),
+                servers,
+                nearest: nearest(name).map(Arc::from).collect(),
+            })
+        };
+        nearest(cluster).filter_map(remote).collect()
+    }
+
+    /// Returns the tags of the servers that share a JetStream with a cluster, for those that have any.
+    fn tags_in(&self, cluster: usize) -> BTreeMap<ProcId, Vec<String>> {
+        let mut tags = BTreeMap::new();
+        for (index, spec) in self.topology.clusters.iter().enumerate() {
+            if self.topology.jetstream_of(index) != self.topology.jetstream_of(cluster) {
+                continue;
+            }
+            for (server, name) in self.named_servers(index) {
+                let settings = spec.settings.get(&*name).filter(|own| !own.tags.is_empty());
+                tags.extend(settings.map(|own| (server, own.tags.clone())));
+            }
+        }
+        tags
     }
 
     /// Returns the hubs that a server of a cluster is a leaf of. The servers of a leaf begin with different
     /// servers of the hub.
     fn hubs_of(&self, cluster: &str, server: usize) -> Vec<LeafRemote> {
         let subjects = |list: &Vec<String>| list.iter().map(|s| s.as_str().into()).collect();
-        let hubs = self.topology.links.iter().filter(|link| link.from == cluster);
+        let hubs = self
+            .topology
+            .links
+            .iter()
+            .filter(|link| link.kind == LinkKind::Leaf && link.from == cluster);
         hubs.filter_map(|link| {
             let mut servers: Vec<ProcId> =
                 self.processes_of(self.cluster_index(&link.to)?).collect();

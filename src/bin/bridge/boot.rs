@@ -1,11 +1,8 @@
 //! The world with which the bridge starts: a new one, or that of the input log after a crash and a restart.
 
-use std::collections::BTreeMap;
-
 use anyhow::Result;
 use serde_json::Value;
 use windtunnel::kernel::{Machine, ProcState, Span, Time};
-use windtunnel::server::LeafRemote;
 use windtunnel::world::faults::CRASH;
 use windtunnel::world::{Input, Topology, World};
 
@@ -62,7 +59,7 @@ fn build(topology: &Topology) -> Result<World> {
 
 fn settle(world: &mut World, today: Time) {
     let limit = world.now() + READY_TIMEOUT;
-    while !is_ready(world) && world.now() < limit {
+    while !world.is_ready() && world.now() < limit {
         world.run_until(world.now() + Span::millis(50));
     }
     world.run_until(today);
@@ -114,30 +111,6 @@ fn difference(name: &str, old: &Value, new: &Value) -> Option<String> {
         }
         _ => Some(format!("{name:?} was {old} and is {new} now")),
     }
-}
-
-/// Returns whether the routes and leaf links between the servers that run are up and, where most of a
-/// cluster's servers run, its meta group has a leader.
-pub(crate) fn is_ready(world: &World) -> bool {
-    let mut running: BTreeMap<usize, (usize, usize)> = BTreeMap::new();
-    for (process, state, _) in world.servers() {
-        let cluster = world.cluster_of(process).unwrap_or_default();
-        let (up, all) = running.entry(cluster).or_default();
-        *all += 1;
-        *up += usize::from(state == ProcState::Up);
-    }
-    world.servers().filter(|(_, state, _)| *state == ProcState::Up).all(|(process, _, server)| {
-        let cluster = world.cluster_of(process).unwrap_or_default();
-        let (up, all) = running.get(&cluster).copied().unwrap_or_default();
-        let led = server.meta().is_none_or(|meta| up * 2 <= all || meta.leader().is_some());
-        let joined = server.router().leafs().filter(|leaf| leaf.is_spoke).count();
-        let is_up = |hub: &&LeafRemote| {
-            let mut servers = hub.servers.iter();
-            servers.any(|server| world.sim().state(*server) == Some(ProcState::Up))
-        };
-        let hubs = server.config().leafs.iter().filter(is_up).count();
-        led && server.router().peers().count() + 1 == up && joined == hubs
-    })
 }
 
 #[cfg(test)]

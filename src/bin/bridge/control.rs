@@ -23,7 +23,6 @@ use windtunnel::kernel::ProcState;
 use windtunnel::world::Input;
 use windtunnel::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, STOP};
 
-use super::boot::is_ready;
 use super::console_client;
 use super::engine::ServerName;
 use super::serve::Bridge;
@@ -192,7 +191,7 @@ async fn stop(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
 async fn start(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
     let server_name = find_server(bridge, &fault.server)?;
     bridge.apply_input(&Input::Restart { process: server_name.process() })?;
-    while !is_ready(bridge.engine.borrow().world()) {
+    while !bridge.engine.borrow().world().is_ready() {
         bridge.polled().await;
     }
     Ok(bridge.reopen_port(&server_name).await?)

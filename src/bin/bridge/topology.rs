@@ -42,6 +42,8 @@ struct ServerEntry {
     name: String,
     host: String,
     port: u16,
+    #[serde(default)]
+    tags: Vec<String>,
 }
 
 /// A server and where its clients find it.
@@ -84,10 +86,11 @@ pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>), Stri
     let mut ports = Vec::new();
     for ClusterEntry { name, domain, servers } in document.clusters {
         let mut settings = BTreeMap::new();
-        for ServerEntry { name: server, host, port } in servers {
+        for ServerEntry { name: server, host, port, tags } in servers {
             let own = ServerSettings {
                 host: host.clone(),
                 port,
+                tags,
                 jetstream: Some(JetStreamSettings {
                     max_memory: 256 << 20,
                     max_storage: 1 << 30,
@@ -111,7 +114,7 @@ pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>), Stri
             "gateway" => LinkKind::Gateway,
             other => {
                 return Err(with_path(format!(
-                    "there is no kind of link {other:?}; leafnode is one"
+                    "there is no kind of link {other:?}; there are leafnode and gateway"
                 )));
             }
         };

@@ -133,6 +133,7 @@ fixed! {
     MAX_STREAM_BYTES_EXCEEDED = 10122, 400,
         "stream max bytes exceeds account limit max stream bytes";
     STREAM_MOVE_AND_SCALE = 10123, 400, "can not move and scale a stream in a single update";
+    STREAM_MOVE_IN_PROGRESS = 10124, 400, "stream move already in progress";
     CONSUMER_REPLICAS_EXCEEDS_STREAM = 10126, 400,
         "consumer config replica count exceeds parent stream";
     CONSUMER_NAME_PATH_SEPARATORS = 10127, 400, "Consumer name can not contain path separators";

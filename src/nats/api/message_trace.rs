@@ -27,6 +27,9 @@ pub struct TracingServer<'a> {
     pub domain: Option<&'a str>,
     /// Its version.
     pub ver: &'a str,
+    /// Its tags.
+    #[serde(skip_serializing_if = "<[String]>::is_empty")]
+    pub tags: &'a [String],
     /// Its feature flags.
     pub feature_flags: FeatureFlags,
     /// True if it has JetStream.

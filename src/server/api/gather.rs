@@ -11,7 +11,7 @@ use crate::jetstream::api::{ConsumerCall, Endpoint};
 use crate::jetstream::consumer::SavedConsumer;
 use crate::kernel::{ProcId, Time};
 use crate::nats::Message;
-use crate::nats::api::response::{LIST_LIMIT, StreamListResponse};
+use crate::nats::api::response::{LIST_LIMIT, StreamCreateResponse, StreamListResponse};
 use crate::nats::api::{
     API_LEVEL, AccountInfo, ApiError, ApiStats, ConsumerInfo, ConsumerListRequest,
     ConsumerListResponse, SnapshotRequest, Storage, StreamInfo, StreamListRequest, limit,
@@ -41,6 +41,8 @@ pub(in crate::server) struct Gather {
 #[derive(Debug, Clone)]
 enum GatherKind {
     Account,
+    /// A stream that a request to create it has found.
+    Existing(Arc<str>),
     /// A page of the list of streams: their total number, and the offset.
     Streams(u64, u64),
     /// A page of the list of a stream's consumers.
@@ -53,6 +55,16 @@ enum GatherKind {
 impl Call<'_> {
     pub(super) fn account_info(&self) -> Outcome {
         self.gather_streams(GatherKind::Account, self.cluster.assignments.names_matching(""))
+    }
+
+    /// Asks the leader of an existing stream for the answer to a request to create it. `known`: the answer if
+    /// the leader stays silent.
+    pub(super) fn gather_existing(&self, known: StreamInfo) -> Outcome {
+        let name: Arc<str> = known.config.name.as_str().into();
+        let mut gather = self.begin(GatherKind::Existing(Arc::clone(&name)));
+        gather.missing.insert(Arc::clone(&name));
+        gather.streams.insert(name, known);
+        self.complete(gather)
     }
 
     pub(super) fn stream_list(&self) -> Result<Outcome> {
@@ -167,7 +179,9 @@ impl Gather {
         id: u64,
     ) -> (Vec<(ProcId, Message)>, Timer) {
         let (of_consumers, timer) = match &self.what {
-            GatherKind::Account | GatherKind::Streams(..) => (None, Timer::Gather(id)),
+            GatherKind::Account | GatherKind::Existing(_) | GatherKind::Streams(..) => {
+                (None, Timer::Gather(id))
+            }
             GatherKind::Consumers(stream, ..) | GatherKind::Snapshot(stream, _) => {
                 (Some(stream), Timer::GatherConsumers(id))
             }
@@ -197,7 +211,7 @@ impl Gather {
     /// Handles another server's response. Returns whether it was the last one.
     pub(in crate::server) fn take(&mut self, response: &[u8]) -> bool {
         let name: Arc<str> = match self.what {
-            GatherKind::Account | GatherKind::Streams(..) => {
+            GatherKind::Account | GatherKind::Existing(_) | GatherKind::Streams(..) => {
                 let Ok(info) = serde_json::from_slice::<StreamInfo>(response) else { return false };
                 let name: Arc<str> = info.config.name.as_str().into();
                 self.streams.insert(Arc::clone(&name), info);
@@ -237,6 +251,13 @@ impl Gather {
         let missing: Vec<String> = missing.map(ToString::to_string).collect();
         match self.what {
             GatherKind::Account => answer(Endpoint::AccountInfo, self.account(cluster, stats)),
+            GatherKind::Existing(name) => {
+                let info = self.streams.into_values().next();
+                answer(
+                    Endpoint::StreamCreate(&name),
+                    StreamCreateResponse { info, did_create: false },
+                )
+            }
             GatherKind::Streams(total, offset) => {
                 let streams = self.streams.into_values().map(|mut info| {
                     remove_version(&mut Arc::make_mut(&mut info.config).metadata);

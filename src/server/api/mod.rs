@@ -65,7 +65,7 @@ impl Call<'_> {
             Endpoint::StreamSnapshot(name) => return self.send_stream(name),
             Endpoint::StreamRestore(name) => return self.receive_stream(name),
             Endpoint::StreamNames => self.stream_names(),
-            Endpoint::StreamCreate(name) => self.create_stream(rng, name),
+            Endpoint::StreamCreate(name) => return self.create_stream(rng, name),
             Endpoint::StreamUpdate(name) => self.update_stream(rng, name),
             Endpoint::StreamInfo(name) => self.stream_info(name),
             Endpoint::StreamDelete(name) => self.delete_stream(name),

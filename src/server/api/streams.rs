@@ -42,7 +42,7 @@ impl Call<'_> {
         normalise(request, limits, &|name| self.config_of(name))
     }
 
-    pub(super) fn create_stream(&self, rng: &mut Rng, name: &str) -> Result {
+    pub(super) fn create_stream(&self, rng: &mut Rng, name: &str) -> Result<Outcome> {
         let request = StreamCreateRequest::decode(self.body)?;
         if request.config.name != name {
             return Err(ApiError::STREAM_MISMATCH);
@@ -70,16 +70,18 @@ impl Call<'_> {
         if self.cluster.assignments.overlaps(&config) {
             return Err(ApiError::STREAM_SUBJECT_OVERLAP);
         }
-        let Placement { peers, group, preferred } = self.cluster.place(rng, &config)?;
+        let Placement { peers, group, preferred } =
+            self.cluster.place(rng, &config, self.requester.server)?;
         let (config, created) = (Arc::new(config), self.cluster.wall(self.now));
         let consumers = Arc::default();
         let assignment = Assignment { config, created, peers, group, desired: None, consumers };
         let requester = self.requester.clone();
-        Ok(vec![Effect::ProposeMeta(MetaCommand::Create { assignment, preferred, requester })])
+        let command = MetaCommand::Create { assignment, preferred, requester };
+        Ok(Outcome::Effects(vec![Effect::ProposeMeta(command)]))
     }
 
     /// Answers a request to create a stream that exists with the same configuration.
-    fn stream_exists(&self, name: &str, existing: &Assignment) -> Effects {
+    fn stream_exists(&self, name: &str, existing: &Assignment) -> Outcome {
         let (info, did_create) = match self.stream(name) {
             Ok(stream) => {
                 let clustered = self.cluster.config.is_clustered();
@@ -87,10 +89,10 @@ impl Call<'_> {
             }
             // Its leader has to answer, and that is offline.
             Err(_) if !self.cluster.router.routes.is_any_online(&existing.peers) => {
-                return Effects::new();
+                return Outcome::Effects(Effects::new());
             }
-            // The server that leads the stream knows more, but what the meta leader knows has to be
-            // enough.
+            // The server that leads the stream knows more. Within a cluster, what the meta leader knows has
+            // to be enough; in a super-cluster, the answer has to say where the stream is.
             Err(_) => {
                 let info = StreamInfo {
                     config: Arc::clone(&existing.config),
@@ -98,10 +100,13 @@ impl Call<'_> {
                     ts: self.cluster.wall(self.now).into(),
                     ..StreamInfo::default()
                 };
+                if !self.cluster.config.gateways.is_empty() {
+                    return self.gather_existing(info);
+                }
                 (info, false)
             }
         };
-        vec![self.answer(StreamCreateResponse { info: Some(info), did_create })]
+        Outcome::Effects(vec![self.answer(StreamCreateResponse { info: Some(info), did_create })])
     }
 
     pub(super) fn update_stream(&self, rng: &mut Rng, name: &str) -> Result {
@@ -132,10 +137,8 @@ impl Call<'_> {
         if overlaps {
             return Err(ApiError::STREAM_SUBJECT_OVERLAP);
         }
-        if clustered {
-            cluster.check_placement(&config)?;
-        }
-        let moved = cluster.move_of_stream(self.now, rng, existing, &config)?;
+        let moved =
+            cluster.move_of_stream(self.now, rng, existing, (&config, self.requester.server))?;
         let (config, requester) = (Arc::new(config), self.requester.clone());
         Ok(vec![Effect::ProposeMeta(MetaCommand::Update { config, moved, requester })])
     }
@@ -143,7 +146,13 @@ impl Call<'_> {
     pub(super) fn stream_info(&self, name: &str) -> Result {
         let request = StreamInfoRequest::decode(self.body)?;
         let stream = self.stream(name)?;
-        let answer = stream.answer_info(self.now, self.cluster, self.endpoint, &request);
+        let answer = stream.answer_info(
+            self.now,
+            self.cluster,
+            self.endpoint,
+            &request,
+            self.requester.server,
+        );
         Ok(vec![Effect::Respond(self.requester.clone(), answer)])
     }
 

@@ -60,7 +60,7 @@ impl Cluster {
 
     /// Returns all members of a group, as the local one sees them.
     fn peer_infos(&self, now: Time, raft: &GroupRaft) -> Vec<PeerInfo> {
-        let to_come = self.config.members.iter().map(|(id, _)| id.0);
+        let to_come = self.config.peers().map(|(id, _)| id.0);
         let to_come = to_come.filter(|id| !raft.is_member(*id) && raft.progress(*id).is_some());
         let mut all: Vec<u32> = raft.peers().iter().copied().chain(to_come).collect();
         all.sort();
@@ -83,9 +83,9 @@ impl Cluster {
             .collect()
     }
 
-    /// Returns the streams that have the messages of a stream, if it has mirrors in its cluster: itself
-    /// first. Empty without a cluster.
-    pub(crate) fn alternates(&self, name: &str) -> Vec<StreamAlternate> {
+    /// Returns the streams that have the messages of a stream, if it has mirrors in its JetStream: those
+    /// nearest to the server `asker` first, and else itself. Empty without a cluster.
+    pub(crate) fn alternates(&self, name: &str, asker: ProcId) -> Vec<StreamAlternate> {
         let is_mirror = |config: &StreamConfig| {
             let of = config.mirror.as_ref().filter(|mirror| mirror.external.is_none());
             of.is_some_and(|mirror| mirror.name == name)
@@ -100,9 +100,14 @@ impl Cluster {
         let alternate = |name: &str| StreamAlternate {
             name: name.to_owned(),
             domain: self.domain().unwrap_or_default().to_owned(),
-            cluster: self.config.cluster.to_string(),
+            cluster: self
+                .cluster_of(self.assignments.get(name).map_or(&[], |known| &known.peers))
+                .to_string(),
         };
-        names.into_iter().map(alternate).collect()
+        let mut all: Vec<StreamAlternate> = names.into_iter().map(alternate).collect();
+        let clusters = self.config.clusters_near(asker);
+        all.sort_by_key(|one| clusters.iter().position(|cluster| *cluster == one.cluster));
+        all
     }
 
     /// Returns the target of a move: `desired` in the `cluster` of the information.
@@ -112,7 +117,7 @@ impl Cluster {
         let (description, kind) = self.describe(next);
         let mut info = Map::new();
         info.insert("created".to_owned(), json!(ServerTime::from(desired.created).text()));
-        info.insert("name".to_owned(), json!(self.config.cluster));
+        info.insert("name".to_owned(), json!(self.cluster_of(&desired.peers)));
         info.insert("status".to_owned(), json!({ "description": description, "type": kind }));
         if !desired.peers.is_empty() {
             let names = desired.peers.iter().map(|peer| self.config.member_name(*peer));

@@ -1,6 +1,7 @@
 //! A server's knowledge of its cluster: its configuration and its connections, and the list of streams that
 //! the meta group replicates. Streams and consumers read it and do not change it.
 
+mod candidates;
 mod identity;
 mod info;
 mod move_step;

@@ -20,20 +20,39 @@ pub(crate) type Asset = (Arc<str>, Option<Arc<str>>);
 type Home<'a> = (Time, &'a [ProcId], Option<&'a Arc<str>>);
 
 impl Cluster {
-    /// Returns the move that a new configuration of a stream needs, if it needs one.
+    /// Returns the move that a new configuration of a stream needs, if it needs one. `asker`: the server that
+    /// got the request.
     ///
     /// # Errors
-    /// 10005 if there are too few servers.
+    /// 10005 if there are too few servers, 10123 if both its placement and its replicas change, 10124 or
+    /// 10226 if an earlier change has to end first.
     pub(crate) fn move_of_stream(
         &self,
         now: Time,
         rng: &mut Rng,
         existing: &Assignment,
-        config: &StreamConfig,
+        (config, asker): (&StreamConfig, ProcId),
     ) -> Result<Option<Move>, ApiError> {
         let before = existing.config.num_replicas;
-        if !self.config.is_clustered() || config.num_replicas == before {
+        let is_placed = config.placement.is_some() && config.placement != existing.config.placement;
+        let is_scaled = config.num_replicas != before;
+        if !self.config.is_clustered() || !(is_placed || is_scaled) {
             return Ok(None);
+        }
+        if is_placed && is_scaled {
+            return Err(ApiError::STREAM_MOVE_AND_SCALE);
+        }
+        self.check_stays_in_cluster(existing)?;
+        let begin = |rng: &mut Rng, peers| {
+            let group = new_stream_group(rng, config);
+            Move { peers, created: now, origin: Some(before), removed: Vec::new(), group }
+        };
+        if is_placed {
+            if existing.desired.is_some() {
+                return Err(ApiError::STREAM_RECONFIGURATION);
+            }
+            let peers = self.choose_servers(config, asker, &existing.peers)?;
+            return Ok((peers != existing.peers).then(|| begin(rng, peers)));
         }
         let replicas = usize::try_from(config.num_replicas).unwrap_or(1);
         let to = existing.desired.as_ref().map_or(&existing.peers, |to| &to.peers);
@@ -41,14 +60,27 @@ impl Cluster {
         let peers = if config.num_replicas < before {
             Vec::new()
         } else {
-            let more = self.further_servers(to, replicas.saturating_sub(to.len()));
+            let more = self.further_servers(config, to, replicas.saturating_sub(to.len()))?;
             let mut all = to.clone();
             all.truncate(replicas);
-            all.extend(more.ok_or_else(|| ApiError::no_peers("no suitable peers for placement"))?);
+            all.extend(more);
             all
         };
-        let group = new_stream_group(rng, config);
-        Ok(Some(Move { peers, created: now, origin: Some(before), removed: Vec::new(), group }))
+        Ok(Some(begin(rng, peers)))
+    }
+
+    /// Checks that a stream is not on its way to another cluster. Another move would leave it with replicas
+    /// in both.
+    ///
+    /// # Errors
+    /// 10124 if it is.
+    fn check_stays_in_cluster(&self, stream: &Assignment) -> Result<(), ApiError> {
+        let home = self.cluster_of(&stream.peers);
+        let mut desired = stream.desired.iter().flat_map(|to| &to.peers);
+        if desired.any(|server| self.config.cluster_of(*server) != home) {
+            return Err(ApiError::STREAM_MOVE_IN_PROGRESS);
+        }
+        Ok(())
     }
 
     /// Returns the move that a new configuration of a consumer needs, if it needs one.
@@ -79,7 +111,8 @@ impl Cluster {
     /// that live only there start again elsewhere, without their state.
     ///
     /// # Errors
-    /// 10059 without such a stream, 10040 if it does not live there, 10075 without another server.
+    /// 10059 without such a stream, 10040 if it does not live there, 10075 without another server, 10124
+    /// while it moves to another cluster.
     pub(crate) fn remove_peer(
         &self,
         now: Time,
@@ -154,10 +187,12 @@ impl Cluster {
     fn leaving(&self, name: &str, body: &[u8]) -> Result<(&Assignment, ProcId, ProcId), ApiError> {
         let request = PeerRequest::decode(body)?;
         let assignment = self.assignments.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
+        self.check_stays_in_cluster(assignment)?;
         let servers = servers_of(assignment);
         let gone = self.find_server(&request.peer, servers)?;
-        let more =
-            self.further_servers(&[&assignment.peers, servers].concat(), 1).unwrap_or_default();
+        let more = self
+            .further_servers(&assignment.config, &[&assignment.peers, servers].concat(), 1)
+            .unwrap_or_default();
         let more = more.into_iter().find(|more| self.router.routes.is_online(*more));
         Ok((assignment, gone, more.ok_or(ApiError::PEER_REMAP)?))
     }
@@ -170,7 +205,7 @@ impl Cluster {
 
     /// Finds the server with this name or id among the given ones.
     fn find_server(&self, peer: &str, among: &[ProcId]) -> Result<ProcId, ApiError> {
-        let mut members = self.config.members.iter().filter(|(id, _)| among.contains(id));
+        let mut members = self.config.peers().filter(|(id, _)| among.contains(id));
         let found = members.find(|(_, name)| **name == *peer || hash8(name) == peer);
         found.map(|(id, _)| *id).ok_or(ApiError::PEER_NOT_MEMBER)
     }
@@ -188,7 +223,7 @@ impl Cluster {
         if wanted.is_empty() {
             return Ok(None);
         }
-        let found = self.config.members.iter().find(|(_, name)| **name == *wanted);
+        let found = self.config.peers().find(|(_, name)| **name == *wanted);
         let why = match found.filter(|(id, _)| raft.peers().contains(&id.0)) {
             Some((id, _)) if *id != self.config.me => return Ok(Some(id.0)),
             Some(_) => "is already leader",

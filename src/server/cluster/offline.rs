@@ -70,7 +70,7 @@ impl Cluster {
             PeerInfo { offline: true, peer: hash8(&name), name, ..PeerInfo::default() }
         };
         ClusterInfo {
-            name: self.config.cluster.to_string(),
+            name: self.cluster_of(peers).to_string(),
             raft_group: group.map(ToString::to_string).unwrap_or_default(),
             replicas: peers.iter().map(peer_info).collect(),
             ..ClusterInfo::default()

@@ -8,8 +8,7 @@ use crate::nats::api::{ApiError, ConsumerConfig, Storage, StreamConfig};
 use crate::server::meta::{Assignment, replicas_of};
 
 use super::Cluster;
-
-const NO_PEERS: &str = "no suitable peers for placement";
+use super::candidates::Rejections;
 
 /// The placement of a stream or consumer.
 #[derive(Debug, PartialEq, Eq)]
@@ -42,22 +41,6 @@ impl Cluster {
         limits
     }
 
-    /// Checks that servers can match a stream's placement: all are in one cluster, and none has tags.
-    ///
-    /// # Errors
-    /// 10005 if they cannot.
-    pub(crate) fn check_placement(&self, config: &StreamConfig) -> Result<(), ApiError> {
-        let Some(placement) = &config.placement else { return Ok(()) };
-        if !placement.cluster.is_empty() && *placement.cluster != *self.config.cluster {
-            return Err(ApiError::no_peers(NO_PEERS));
-        }
-        // Each server is rejected at the first tag that it lacks.
-        match placement.tags.first() {
-            Some(tag) => Err(ApiError::no_peers(format!("{NO_PEERS}, tags not matched ['{tag}']"))),
-            None => Ok(()),
-        }
-    }
-
     /// Returns these servers in two parts: those that are online, and the others.
     fn partition_online(
         &self,
@@ -66,11 +49,7 @@ impl Cluster {
         servers.partition(|server| self.router.routes.is_online(*server))
     }
 
-    fn members(&self) -> impl Iterator<Item = ProcId> {
-        self.config.members.iter().map(|(id, _)| *id)
-    }
-
-    /// Chooses the servers for a new stream.
+    /// Chooses the servers for a new stream. `asker`: the server that got the request.
     ///
     /// # Errors
     /// 10005 if too few servers are up, or none fits.
@@ -78,38 +57,72 @@ impl Cluster {
         &self,
         rng: &mut Rng,
         config: &StreamConfig,
+        asker: ProcId,
     ) -> Result<Placement, ApiError> {
         let me = self.config.me;
         if !self.config.is_clustered() {
             return Ok(Placement { peers: vec![me], group: None, preferred: me });
         }
-        self.check_placement(config)?;
-        let replicas = usize::try_from(config.num_replicas).unwrap_or(1);
-        let (online, offline) = self.partition_online(self.members());
-        let chosen = match self.assignments.place(replicas.min(online.len()), &online) {
-            Some(mut chosen) if online.len() < replicas => {
-                // The rest may be down, as long as a quorum is up.
-                chosen.extend(offline.iter().take(replicas - online.len()));
-                if chosen.len() == replicas && online.len() <= replicas / 2 {
-                    return Err(ApiError::no_peers(format!("{NO_PEERS}, peer offline")));
-                }
-                (chosen.len() == replicas).then_some(chosen)
-            }
-            chosen => chosen,
-        };
-        let Some(mut peers) = chosen else { return Err(ApiError::no_peers(NO_PEERS)) };
-        peers.sort();
+        let peers = self.choose_servers(config, asker, &[])?;
         let (candidates, _) = self.partition_online(peers.iter().copied());
         let preferred = candidates[rng.below(candidates.len() as u64) as usize];
-        let group = (replicas > 1).then(|| new_stream_group(rng, config));
+        let group = (peers.len() > 1).then(|| new_stream_group(rng, config));
         Ok(Placement { peers, group, preferred })
     }
 
-    /// Returns this many servers besides the given ones: those that are up, with the fewest streams, and
-    /// then the others.
-    pub(super) fn further_servers(&self, beside: &[ProcId], count: usize) -> Option<Vec<ProcId>> {
-        let others = self.members().filter(|id| !beside.contains(id));
-        let (online, offline) = self.partition_online(others);
+    /// Chooses the servers for a stream in the first cluster that has enough, sorted. If that is where the
+    /// stream lives on the servers `home`, and all of them fit, it stays there.
+    ///
+    /// # Errors
+    /// 10005 if no cluster has enough.
+    pub(super) fn choose_servers(
+        &self,
+        config: &StreamConfig,
+        asker: ProcId,
+        home: &[ProcId],
+    ) -> Result<Vec<ProcId>, ApiError> {
+        let replicas = usize::try_from(config.num_replicas).unwrap_or(1);
+        let mut rejections = Rejections::default();
+        for cluster in self.clusters_for(config, asker) {
+            let candidates = self.candidates(cluster, config, &mut rejections);
+            if !home.is_empty() && home.iter().all(|server| candidates.contains(server)) {
+                return Ok(home.to_vec());
+            }
+            let Some(mut chosen) = self.least_used(candidates, replicas) else { continue };
+            // The rest may be down, as long as a quorum is up.
+            if self.partition_online(chosen.iter().copied()).0.len() > replicas / 2 {
+                chosen.sort();
+                return Ok(chosen);
+            }
+            rejections.offline = true;
+        }
+        Err(rejections.into())
+    }
+
+    /// Returns this many servers for a stream besides the given ones, in their cluster.
+    ///
+    /// # Errors
+    /// 10005 if there are too few.
+    pub(super) fn further_servers(
+        &self,
+        config: &StreamConfig,
+        beside: &[ProcId],
+        count: usize,
+    ) -> Result<Vec<ProcId>, ApiError> {
+        let mut rejections = Rejections::default();
+        let mut others = self.candidates(self.cluster_of(beside), config, &mut rejections);
+        others.retain(|server| !beside.contains(server));
+        self.least_used(others, count).ok_or_else(|| rejections.into())
+    }
+
+    /// Returns the cluster of a stream or consumer on these servers; while it moves, the one that it leaves.
+    pub(super) fn cluster_of(&self, servers: &[ProcId]) -> &Arc<str> {
+        self.config.cluster_of(servers.first().copied().unwrap_or(self.config.me))
+    }
+
+    /// Returns this many of the servers: those that are up, with the fewest streams, and then the others.
+    fn least_used(&self, servers: Vec<ProcId>, count: usize) -> Option<Vec<ProcId>> {
+        let (online, offline) = self.partition_online(servers.into_iter());
         let mut all = self.assignments.place(count.min(online.len()), &online)?;
         all.extend(offline.iter().take(count - all.len()));
         (all.len() == count).then_some(all)

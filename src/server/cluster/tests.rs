@@ -26,7 +26,7 @@ fn a_stream_lives_on_servers_that_are_up_if_there_are_enough() {
         (3, 3, 5, Err("no suitable peers for placement")),
     ] {
         let config = StreamConfig { num_replicas, ..StreamConfig::default() };
-        let place = cluster(servers, online).place(&mut Rng::new(1), &config);
+        let place = cluster(servers, online).place(&mut Rng::new(1), &config, ProcId(0));
         let peers = place.as_ref().map(|place| place.peers.iter().map(|peer| peer.0).collect());
         let peers = peers.map_err(|error| error.description.to_string());
         assert_eq!(peers, expected.map_err(str::to_owned), "{online} of {servers} servers");
@@ -83,7 +83,8 @@ fn a_stream_moves_when_its_number_of_replicas_changes() {
             consumers: Arc::default(),
         };
         let rng = &mut Rng::new(1);
-        let moved = cluster(3, 3).move_of_stream(Time::ZERO, rng, &existing, &config(after));
+        let moved =
+            cluster(3, 3).move_of_stream(Time::ZERO, rng, &existing, (&config(after), ProcId(0)));
         let ids = |to: Move| to.peers.iter().map(|peer| peer.0).collect::<Vec<u32>>();
         let peers = moved.map(|moved| moved.map(ids));
         assert_eq!(peers, Ok(expected), "{before} to {after} replicas");

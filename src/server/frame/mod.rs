@@ -4,6 +4,7 @@
 //! Between servers a real cluster sends `RMSG`, `RS+`, `RS-`, and Raft's messages as binary payloads on
 //! `$NRG.…` subjects of the system account; here those are typed as well.
 
+mod gateway;
 mod leaf;
 
 use std::sync::Arc;
@@ -17,6 +18,7 @@ use crate::nats::{Message, Subject};
 use super::meta::MetaCommand;
 use super::raft_member::{GroupEntry, GroupState};
 
+pub use gateway::{GatewayOp, Relayed};
 pub use leaf::{LeafInfo, LeafOp};
 
 /// The port on which servers listen for clients.
@@ -25,6 +27,8 @@ pub const CLIENT_PORT: Port = Port(4222);
 pub const ROUTE_PORT: Port = Port(6222);
 /// The port on which servers listen for leaf nodes, which are servers of other clusters.
 pub const LEAF_PORT: Port = Port(7422);
+/// The port on which servers listen for the other clusters of their super-cluster.
+pub const GATEWAY_PORT: Port = Port(7222);
 
 /// One frame on a connection.
 #[derive(Debug, Clone)]
@@ -37,6 +41,8 @@ pub enum Frame {
     Route(RouteOp),
     /// Between servers of two clusters, over a leaf link.
     Leaf(LeafOp),
+    /// Between servers of two clusters of a super-cluster.
+    Gateway(GatewayOp),
 }
 
 /// The account of a subject: everything a client sees is in the one global account, messages between
@@ -106,6 +112,8 @@ pub enum RouteOp {
         plain: bool,
         /// The cluster from which it came over a leaf link, if it did (`LMSG`). It is not sent back there.
         origin: Option<Arc<str>>,
+        /// The cluster from which it came over a gateway, if its reply is awaited there.
+        reply_to: Option<Arc<str>>,
     },
     /// A message of a Raft group.
     Raft(Arc<RaftFrame>),
@@ -115,11 +123,13 @@ pub enum RouteOp {
     Ping,
     /// `PONG`: the response to a ping.
     Pong,
+    /// An operation of a server in another cluster, which has come over a gateway.
+    Relayed(Arc<Relayed>),
 }
 
 impl RouteOp {
     /// Returns the announcement of an interest; with weight 0, that of its end.
-    pub(super) fn interest(
+    pub(crate) fn interest(
         (subject, queue): (Subject, Option<Subject>),
         weight: u32,
         origin: Option<Arc<str>>,
@@ -134,7 +144,15 @@ impl RouteOp {
     /// Returns a message in the system account.
     pub(super) fn system(message: Message) -> Self {
         let (account, queues) = (Account::System, Vec::new());
-        Self::Message { account, message, to: None, queues, plain: true, origin: None }
+        Self::Message {
+            account,
+            message,
+            to: None,
+            queues,
+            plain: true,
+            origin: None,
+            reply_to: None,
+        }
     }
 }
 
@@ -179,6 +197,7 @@ impl Fold for Frame {
             }
             Self::Route(op) => fold_route(op, digest),
             Self::Leaf(op) => op.fold(digest),
+            Self::Gateway(op) => op.fold(digest),
         }
     }
 }
@@ -244,26 +263,56 @@ fn fold_route(op: &RouteOp, digest: &mut Digest) {
             digest.word(a);
             digest.word(b);
         }
+        RouteOp::Relayed(relayed) => relayed.fold(digest),
         RouteOp::Proposal(_) | RouteOp::Ping | RouteOp::Pong => {}
     }
 }
 
 impl Frame {
+    /// Returns the operation between two clusters that it carries over a gateway, or over the route behind it.
+    pub fn relayed(&self) -> Option<&Relayed> {
+        match self {
+            Self::Route(RouteOp::Relayed(relayed)) | Self::Gateway(GatewayOp::Relayed(relayed)) => {
+                Some(relayed)
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the operation that it carries over a route, or relays between two clusters.
+    pub fn route_op(&self) -> Option<&RouteOp> {
+        match (self.relayed(), self) {
+            (Some(relayed), _) => Some(&relayed.op),
+            (None, Self::Route(op)) => Some(op),
+            (None, _) => None,
+        }
+    }
+
+    /// Returns the Raft message that it carries, within a cluster or between two.
+    pub fn raft(&self) -> Option<&RaftFrame> {
+        match self.route_op()? {
+            RouteOp::Raft(frame) => Some(frame),
+            _ => None,
+        }
+    }
+
     /// Returns the message that it carries, if it carries one.
     pub fn message(&self) -> Option<&Message> {
         match self {
             Self::Client(ClientOp::Pub(message))
             | Self::Server(ServerOp::Msg { message, .. })
-            | Self::Route(RouteOp::Message { message, .. })
-            | Self::Leaf(LeafOp::Message { message, .. }) => Some(message),
-            _ => None,
+            | Self::Leaf(LeafOp::Message { message, .. })
+            | Self::Gateway(GatewayOp::Message { message, .. }) => Some(message),
+            _ => match self.route_op()? {
+                RouteOp::Message { message, .. } => Some(message),
+                _ => None,
+            },
         }
     }
 
     /// Returns the subject of the first message that a stream's leader copies to a follower with it.
     pub fn copied_subject(&self) -> Option<&str> {
-        let Self::Route(RouteOp::Raft(frame)) = self else { return None };
-        let raft::Message::Append { entries, .. } = &frame.message else { return None };
+        let raft::Message::Append { entries, .. } = &self.raft()?.message else { return None };
         entries.iter().find_map(|entry| match &entry.data {
             Entry::Normal(GroupEntry::Stream(command)) => match &**command {
                 StreamCommand::Publish(publication) => Some(&*publication.message.subject),
@@ -279,8 +328,8 @@ impl Frame {
         if let Some(message) = self.message() {
             return (LINE + message.size()) as u64;
         }
-        let len = match self {
-            Self::Route(RouteOp::Raft(frame)) => match &frame.message {
+        let len = match self.raft() {
+            Some(frame) => match &frame.message {
                 raft::Message::Append { entries, .. } => {
                     LINE + entries
                         .iter()
@@ -290,7 +339,7 @@ impl Frame {
                 raft::Message::InstallSnapshot { snapshot, .. } => LINE + snapshot.wire_len(),
                 _ => LINE,
             },
-            _ => LINE,
+            None => LINE,
         };
         len as u64
     }

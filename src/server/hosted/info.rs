@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::consumer::with_server;
-use crate::kernel::Time;
+use crate::kernel::{ProcId, Time};
 use crate::nats::api::response::{SUBJECTS_LIMIT, StreamInfoResponse};
 use crate::nats::api::{ConsumerInfo, StreamInfo, StreamInfoRequest, StreamState, add_version};
 use crate::server::answer::{Answer, answer, page};
@@ -43,16 +43,17 @@ impl HostedStream {
         }
     }
 
-    /// Returns the answer to `STREAM.INFO`.
+    /// Returns the answer to `STREAM.INFO`. `asker`: the server that got the request.
     pub(crate) fn answer_info(
         &self,
         now: Time,
         cluster: &Cluster,
         endpoint: Endpoint<'_>,
         request: &StreamInfoRequest,
+        asker: ProcId,
     ) -> Answer {
         let mut info = self.info(now, cluster);
-        info.alternates = cluster.alternates(&self.name);
+        info.alternates = cluster.alternates(&self.name, asker);
         let store = self.stream.store();
         let mut body = StreamInfoResponse::default();
         if request.deleted_details {

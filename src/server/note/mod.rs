@@ -272,6 +272,15 @@ pub enum Note {
         /// The number of dropped entries.
         count: u64,
     },
+    /// The gateway connection over which this server sends to another cluster was opened or lost.
+    Gateway {
+        /// The other cluster.
+        cluster: Arc<str>,
+        /// The server at the other end.
+        peer: ProcId,
+        /// True if it was opened.
+        is_up: bool,
+    },
 }
 
 /// The reason why messages were removed.
@@ -372,6 +381,9 @@ impl Fold for Note {
                 (subject, 0, 0)
             }
             Self::Withheld { subject, peer, .. } => (subject, u64::from(peer.0), 0),
+            Self::Gateway { cluster, peer, is_up } => {
+                (cluster, u64::from(peer.0), u64::from(*is_up))
+            }
             Self::LoopFound { peer } => return digest.word(u64::from(peer.0)),
             Self::ApiHandled { subject, err_code } => (subject, err_code.map_or(0, u64::from), 0),
             Self::Consumer { stream, consumer, what } => {

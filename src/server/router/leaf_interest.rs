@@ -34,6 +34,7 @@ impl Router {
             for route in self.routes.all.values() {
                 sum += route.wants(key, &leaf.cluster);
             }
+            sum += self.clusters_wanting(key);
         }
         for (other, from) in &self.leafs {
             let downwards = leaf.remote.is_none() || from.remote.is_none();
@@ -76,12 +77,9 @@ impl Router {
     /// Sends all relevant interest over a new leaf connection.
     pub(super) fn send_all_leaf_interest(&mut self, cx: &mut Context<'_>, conn: ConnId) {
         let mut keys: BTreeSet<Key> = self.offers().into_iter().collect();
-        keys.extend(self.local.keys().cloned());
-        for route in self.routes.all.values() {
-            keys.extend(route.wanted().cloned());
-        }
-        for leaf in self.leafs.values() {
-            keys.extend(leaf.interest.keys().cloned());
+        keys.extend(self.cluster_interest().cloned());
+        for out in self.routes.gateways.outbound.values() {
+            keys.extend(out.interest.iter().cloned());
         }
         for key in &keys {
             self.send_leaf_interest(cx, conn, key);
@@ -110,6 +108,7 @@ impl Router {
             self.routes.broadcast(cx, &self.leafs_op(&cluster, key));
         }
         self.broadcast_leaf_interest(cx, key);
+        self.broadcast_gateway_interest(cx, key);
         Some(weight > before)
     }
 

@@ -6,6 +6,8 @@
 
 mod clients;
 mod domain;
+mod gateway_interest;
+mod gateways;
 mod leaf_interest;
 mod leafs;
 mod origin;
@@ -27,12 +29,13 @@ use crate::nats::protocol::{ServerOp, Sid};
 use crate::nats::{Message, Subject, hash8};
 
 use super::config::ServerConfig;
-use super::frame::{Frame, LEAF_PORT, LeafOp, ROUTE_PORT, RouteOp};
+use super::frame::{Frame, GATEWAY_PORT, GatewayOp, LEAF_PORT, LeafOp, ROUTE_PORT, RouteOp};
 use super::{Context, Timer};
 
 pub use clients::{ClientConn, Clients, Traffic};
 pub use domain::DOMAIN_QUEUE;
 pub(super) use domain::domain_free;
+pub use gateways::GatewayView;
 pub use leafs::LeafView;
 pub(super) use origin::Origin;
 pub(super) use routing::Address;
@@ -40,6 +43,8 @@ pub(super) use trace::{Trace, Traced};
 
 /// The interval between pings on a route.
 const ROUTE_PING: Span = Span::secs(30);
+/// The interval between pings on a gateway connection (nats-server: at most 15 s).
+const GATEWAY_PING: Span = Span::secs(15);
 /// The number of pings that another server may leave unanswered.
 const MAX_PINGS_OUT: u32 = 2;
 
@@ -67,6 +72,8 @@ pub(crate) enum Target {
     RouteLeaf(ProcId, Arc<str>),
     /// Subscribers behind a leaf connection.
     Leaf(ConnId),
+    /// Subscribers in another cluster of the super-cluster. Sorts last.
+    Gateway(Arc<str>),
 }
 
 impl Target {
@@ -95,6 +102,8 @@ pub(crate) enum Change {
     LeafReady(ConnId),
     /// The interest behind a closed leaf connection is forgotten; a leaf dials again after this delay.
     LeafGone(ConnId, Span),
+    /// An interest in another cluster of the super-cluster begins (true) or ends.
+    Gateway(Key, Arc<str>, bool),
 }
 
 /// Returns the changes that replace the subjects that a recipient on this server is subscribed to.
@@ -118,7 +127,7 @@ pub struct Router {
     id: Arc<str>,
     pub(super) clients: Clients,
     pub(super) routes: routes::Routes,
-    /// Connections to servers of other clusters.
+    /// Leaf connections.
     leafs: BTreeMap<ConnId, leafs::Leaf>,
     /// The hubs that are being dialled.
     dialling: BTreeMap<usize, leafs::HubDial>,
@@ -198,6 +207,8 @@ impl Router {
         match port {
             ROUTE_PORT => return self.routes.opened(cx, conn, peer),
             LEAF_PORT => self.leaf_opened(cx, conn, peer, dialled),
+            GATEWAY_PORT if dialled => self.outbound_opened(cx, conn, peer),
+            GATEWAY_PORT => self.inbound_opened(cx, conn, peer),
             _ => self.clients.opened(cx, conn, peer),
         }
         Vec::new()
@@ -213,18 +224,28 @@ impl Router {
         if self.clients.contains_key(&conn) {
             return self.clients.closed(cx.now(), conn);
         }
-        match self.leaf_closed(cx, conn) {
+        match self.leaf_closed(cx, conn).or_else(|| self.gateway_closed(cx, conn)) {
             Some(changes) => changes,
-            None if self.config.member_name(peer).is_empty() => Vec::new(),
-            None => self.routes.closed(conn, peer),
+            None if self.config.is_member(peer) => self.routes.closed(conn, peer),
+            None => Vec::new(),
         }
     }
 
     /// Announces to the other servers that this one stops.
     pub(super) fn say_goodbye(&mut self, cx: &mut Context<'_>) {
         let message = Message::new(format!("$SYS.SERVER.{}.SHUTDOWN", self.id), "");
-        self.routes.broadcast(cx, &RouteOp::system(message));
+        self.routes.announce(cx, RouteOp::system(message));
         self.has_left = true;
+        self.broadcast_servers(cx);
+    }
+
+    /// Handles another server's announcement that it stops. The state of another cluster's servers is left
+    /// to the gateway, which reports stop and return in order.
+    pub(super) fn goodbye(&mut self, cx: &mut Context<'_>, peer: ProcId) {
+        if self.config.is_member(peer) {
+            self.routes.goodbye(cx.now(), peer);
+            self.broadcast_servers(cx);
+        }
     }
 
     /// Pings a silent peer, or closes the connection after too many unanswered pings.
@@ -239,6 +260,8 @@ impl Router {
             (&mut leaf.pings_out, settings.ping_max, ping, settings.ping_interval)
         } else if let Some(route) = self.routes.all.values_mut().find(|route| route.conn == conn) {
             (&mut route.pings_out, MAX_PINGS_OUT, Frame::Route(RouteOp::Ping), ROUTE_PING)
+        } else if let Some((_, pings_out)) = self.routes.gateways.end_of(conn) {
+            (pings_out, MAX_PINGS_OUT, Frame::Gateway(GatewayOp::Ping), GATEWAY_PING)
         } else {
             return Vec::new();
         };
@@ -280,6 +303,19 @@ impl Router {
             }
             Change::Route(key, target, before, weight) => {
                 self.interest.change(&key.0, key.1.as_deref(), &target, before, weight);
+                self.broadcast_leaf_interest(cx, &key);
+                self.broadcast_gateway_interest(cx, &key);
+                (key, false)
+            }
+            Change::Gateway(key, cluster, begins) => {
+                let (before, after) = (u32::from(!begins), u32::from(begins));
+                self.interest.change(
+                    &key.0,
+                    key.1.as_deref(),
+                    &Target::Gateway(cluster),
+                    before,
+                    after,
+                );
                 self.broadcast_leaf_interest(cx, &key);
                 (key, false)
             }
@@ -342,5 +378,6 @@ impl Router {
     fn broadcast_interest(&mut self, cx: &mut Context<'_>, key: &Key, weight: u32) {
         self.routes.broadcast(cx, &RouteOp::interest(key.clone(), weight, None));
         self.broadcast_leaf_interest(cx, key);
+        self.broadcast_gateway_interest(cx, key);
     }
 }

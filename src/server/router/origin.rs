@@ -39,6 +39,19 @@ pub(crate) enum Origin<'a> {
         /// True if plain subscriptions get it.
         plain: bool,
     },
+    /// A server of another cluster of the super-cluster.
+    Gateway {
+        /// The connection.
+        conn: ConnId,
+        /// That server.
+        from: ProcId,
+        /// The queue groups of which one member in this cluster gets it.
+        queues: &'a [Subject],
+        /// True if plain subscriptions get it.
+        plain: bool,
+        /// The other cluster, if the reply is awaited there.
+        reply_to: Option<&'a Arc<str>>,
+    },
     /// This server itself: acknowledgements, answers, messages from streams.
     Internal,
     /// A consumer led by this server.
@@ -50,7 +63,7 @@ impl<'a> Origin<'a> {
     pub(crate) fn conn(self) -> Option<ConnId> {
         match self {
             Self::Client { conn, .. } => Some(conn),
-            Self::Route { .. } | Self::Leaf { .. } | Self::Consumer | Self::Internal => None,
+            _ => None,
         }
     }
 
@@ -63,13 +76,21 @@ impl<'a> Origin<'a> {
         }
     }
 
+    /// Returns the cluster from which the message came over a gateway, if its reply is awaited there.
+    pub(super) const fn reply_to(self) -> Option<&'a Arc<str>> {
+        match self {
+            Self::Gateway { reply_to, .. } => reply_to,
+            _ => None,
+        }
+    }
+
     /// Returns the queue groups of which one member gets the message, and whether plain subscriptions get
     /// it, if another server has chosen them.
     pub(super) const fn chosen(self) -> Option<(&'a [Subject], bool)> {
         match self {
-            Self::Route { queues, plain, .. } | Self::Leaf { queues, plain, .. } => {
-                Some((queues, plain))
-            }
+            Self::Route { queues, plain, .. }
+            | Self::Leaf { queues, plain, .. }
+            | Self::Gateway { queues, plain, .. } => Some((queues, plain)),
             _ => None,
         }
     }

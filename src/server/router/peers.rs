@@ -1,4 +1,4 @@
-//! The other servers of the cluster: connected, disconnected, or known to be offline.
+//! The other servers of the cluster or super-cluster: connected, disconnected, or known to be offline.
 //!
 //! A server that stops announces it; one that crashed only counts as offline after minutes. Until then no
 //! server answers for what lived on it alone: requests time out.
@@ -20,7 +20,7 @@ pub(super) struct Disconnection {
 
 impl Routes {
     /// Handles another server's announcement that it stops.
-    pub(crate) fn goodbye(&mut self, now: Time, peer: ProcId) {
+    pub(super) fn goodbye(&mut self, now: Time, peer: ProcId) {
         self.away.insert(peer, Disconnection { since: now, said_goodbye: true });
     }
 
@@ -28,16 +28,34 @@ impl Routes {
         self.away.entry(peer).or_insert(Disconnection { since: now, said_goodbye: false });
     }
 
-    /// Returns whether a server of the cluster counts as offline: one that stopped does at once, one that
+    /// Records the state of another cluster's servers, as a gateway reports it. `before`: those that were
+    /// connected until now.
+    pub(super) fn replace_remote(
+        &mut self,
+        now: Time,
+        before: &[ProcId],
+        connected: &[ProcId],
+        stopped: &[ProcId],
+    ) {
+        before.iter().for_each(|server| self.disconnected(now, *server));
+        self.away.retain(|server, _| !connected.contains(server));
+        stopped.iter().for_each(|server| self.goodbye(now, *server));
+    }
+
+    pub(super) fn has_said_goodbye(&self, peer: ProcId) -> bool {
+        self.away.get(&peer).is_some_and(|away| away.said_goodbye)
+    }
+
+    /// Returns whether a server counts as offline: one that stopped does at once, one that
     /// merely disconnected only after some minutes.
     pub(crate) fn is_offline(&self, peer: ProcId, now: Time) -> bool {
         let away = self.away.get(&peer);
         away.is_some_and(|away| away.said_goodbye || now.since(away.since) >= GIVEN_UP)
     }
 
-    /// Returns whether a server of the cluster is known to be offline, or was never connected.
+    /// Returns whether a server is known to be offline, or was never connected.
     pub(crate) fn is_gone(&self, peer: ProcId, now: Time) -> bool {
-        let was_here = self.all.contains_key(&peer) || self.away.contains_key(&peer);
+        let was_here = self.is_online(peer) || self.away.contains_key(&peer);
         peer != self.me && (self.is_offline(peer, now) || !was_here)
     }
 
@@ -46,9 +64,9 @@ impl Routes {
         peers.iter().all(|peer| self.is_gone(*peer, now))
     }
 
-    /// Returns whether a server of the cluster is this one, or connected to it.
+    /// Returns whether a server is this one, or is reached over a route or a gateway.
     pub(crate) fn is_online(&self, peer: ProcId) -> bool {
-        peer == self.me || self.all.contains_key(&peer)
+        peer == self.me || self.all.contains_key(&peer) || self.gateways.towards(peer).is_some()
     }
 
     /// Returns whether one of these servers is online.

@@ -1,8 +1,25 @@
 //! The choice of the queue group member that gets a message.
 
 use crate::kernel::Rng;
+use crate::server::GatewayRemote;
 
 use super::{Origin, Target};
+
+/// Returns the sorted members of a queue group in two parts: those of this cluster and its leaves, and the
+/// other clusters of the super-cluster that have members.
+pub(super) fn split(members: &[Target]) -> (&[Target], &[Target]) {
+    members.split_at(members.partition_point(|member| !matches!(member, Target::Gateway(_))))
+}
+
+/// Returns the nearest of the other clusters that have members of a queue group.
+pub(super) fn nearest<'a>(
+    clusters: &'a [Target],
+    by_distance: &[GatewayRemote],
+) -> Option<&'a Target> {
+    by_distance.iter().find_map(|remote| {
+        clusters.iter().find(|one| matches!(one, Target::Gateway(name) if *name == remote.cluster))
+    })
+}
 
 /// Chooses the member of a queue group that gets a message, among those that may get it.
 ///

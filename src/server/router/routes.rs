@@ -10,6 +10,7 @@ use std::sync::Arc;
 use crate::kernel::{ConnId, ProcId, Span};
 use crate::server::{Frame, ROUTE_PORT, RouteOp};
 
+use super::gateways::Gateways;
 use super::peers::Disconnection;
 use super::{Change, Context, Key, ROUTE_PING, Router, Target, Timer};
 
@@ -53,19 +54,21 @@ impl Route {
     }
 }
 
-/// The routes of a server, by the servers at their other ends.
+/// The ways to the other servers of a JetStream: routes within the cluster, gateways to other clusters.
 #[derive(Debug, Clone)]
 pub(crate) struct Routes {
     /// This server.
     pub(super) me: ProcId,
+    /// The routes, by the servers at their other ends.
     pub(super) all: BTreeMap<ProcId, Route>,
-    /// Servers of the cluster that were connected and no longer are.
+    pub(super) gateways: Gateways,
+    /// Servers that were reached and no longer are.
     pub(super) away: BTreeMap<ProcId, Disconnection>,
 }
 
 impl Routes {
     pub(super) fn new(me: ProcId) -> Self {
-        Self { me, all: BTreeMap::new(), away: BTreeMap::new() }
+        Self { me, all: BTreeMap::new(), gateways: Gateways::default(), away: BTreeMap::new() }
     }
 
     /// Dials another server of the cluster, if there is no route to it.
@@ -153,11 +156,19 @@ impl Routes {
         vec![Change::Route(key, target, before.unwrap_or(0), weight)]
     }
 
-    /// Sends to another server of the cluster; without a route to it, the frame is lost.
+    /// Sends to another server of the cluster or super-cluster; without a way to it, the frame is lost.
     pub(crate) fn send(&self, cx: &mut Context<'_>, peer: ProcId, op: RouteOp) {
         if let Some(route) = self.all.get(&peer) {
             cx.send(route.conn, Frame::Route(op));
+        } else {
+            self.gateways.relay(cx, self.me, Some(peer), op);
         }
+    }
+
+    /// Sends an operation of the system account to all other servers of the cluster or super-cluster.
+    pub(crate) fn announce(&self, cx: &mut Context<'_>, op: RouteOp) {
+        self.broadcast(cx, &op);
+        self.gateways.relay(cx, self.me, None, op);
     }
 
     /// Sends to all other servers of the cluster.
@@ -180,11 +191,13 @@ impl Router {
         for op in self.interest_of_leafs() {
             cx.send(conn, Frame::Route(op));
         }
+        self.broadcast_servers(cx);
     }
 
     /// Remembers that a server is away, and dials it again.
     pub(super) fn end_route(&mut self, cx: &mut Context<'_>, peer: ProcId) {
         self.routes.disconnected(cx.now(), peer);
+        self.broadcast_servers(cx);
         // Only one of the two dials again, so that they do not open two connections.
         if self.config.me < peer && !self.is_stopping {
             cx.set_timer(ROUTE_RETRY, Timer::Dial(peer));

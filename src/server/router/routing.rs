@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::kernel::{ConnId, ProcId, Rng, Time};
 use crate::nats::interest::Subscribers;
 use crate::nats::{Message, Subject};
-use crate::server::{Account, Note, RouteOp};
+use crate::server::{Account, Frame, GatewayOp, Note, RouteOp};
 
 use super::domain::{DOMAIN_QUEUE, Refusal};
 use super::leafs::send_leaf;
@@ -29,8 +29,10 @@ struct Forward {
 struct Forwards {
     /// Servers of this cluster.
     routes: BTreeMap<ProcId, Forward>,
-    /// Servers of other clusters.
+    /// Servers behind leaf connections.
     leafs: BTreeMap<ConnId, Forward>,
+    /// Other clusters of the super-cluster.
+    gateways: BTreeMap<Arc<str>, Forward>,
 }
 
 impl Forwards {
@@ -41,6 +43,7 @@ impl Forwards {
                 Some(self.routes.entry(*peer).or_default())
             }
             Target::Leaf(conn) => Some(self.leafs.entry(*conn).or_default()),
+            Target::Gateway(cluster) => Some(self.gateways.entry(Arc::clone(cluster)).or_default()),
             _ => None,
         }
     }
@@ -98,7 +101,12 @@ impl Routing<'_> {
                 continue;
             }
             let may = |member: &Target| may_route(member) && !member.is_own_echo(origin);
-            let Some(chosen) = queue_group::choose(members, origin, rng, may) else { continue };
+            // Another cluster gets a message only if no member in this one can.
+            let (here, afar) = queue_group::split(members);
+            let chosen = queue_group::choose(here, origin, rng, may);
+            let nearest =
+                || queue_group::nearest(afar, &router.config.gateways).filter(|it| may(it));
+            let Some(chosen) = chosen.or_else(nearest) else { continue };
             match forwards.to(chosen) {
                 Some(forward) => forward.queues.push(Arc::clone(queue)),
                 None => return Some(chosen),
@@ -164,21 +172,31 @@ impl Router {
         &self,
         cx: &mut Context<'_>,
         wall: Time,
-        Routing { origin, forwards: Forwards { routes, leafs }, .. }: Routing<'_>,
+        Routing { origin, forwards: Forwards { routes, leafs, gateways }, .. }: Routing<'_>,
         (to, message): (&Subject, &Message),
         trace: &mut Traced,
     ) -> usize {
-        let count = routes.len() + leafs.len();
+        let count = routes.len() + leafs.len() + gateways.len();
+        let reply_to = origin.reply_to();
         for (peer, Forward { plain, queues }) in routes {
             let (account, origin) = (Account::Global, origin.leaf_cluster().cloned());
             let to = (*to != message.subject).then(|| Arc::clone(to));
             let message = self.with_hop(wall, trace, &Target::Route(peer), message);
-            let op = RouteOp::Message { account, message, to, queues, plain, origin };
+            let reply_to = reply_to.cloned();
+            let op = RouteOp::Message { account, message, to, queues, plain, origin, reply_to };
             self.routes.send(cx, peer, op);
         }
         for (conn, Forward { plain, queues }) in leafs {
             let message = self.with_hop(wall, trace, &Target::Leaf(conn), message);
             send_leaf(cx, conn, to, message, (plain, queues));
+        }
+        for (cluster, Forward { plain, queues }) in gateways {
+            let Some(out) = self.routes.gateways.outbound.get(&cluster) else { continue };
+            let to = (*to != message.subject).then(|| Arc::clone(to));
+            let awaits_reply = self.awaits_reply(message);
+            let message = self.with_hop(wall, trace, &Target::Gateway(cluster), message);
+            let op = GatewayOp::Message { message, to, queues, plain, awaits_reply };
+            cx.send(out.conn, Frame::Gateway(op));
         }
         count
     }
@@ -188,6 +206,8 @@ impl Router {
         match (target, origin) {
             // A message from a route is not forwarded over another one.
             (Target::Route(_) | Target::RouteLeaf(..), Origin::Route { .. }) => false,
+            // Only the server at which a message enters a super-cluster sends it to other clusters.
+            (Target::Gateway(_), Origin::Route { .. } | Origin::Gateway { .. }) => false,
             // The other servers of a leaf have leaf links of their own; only a request to the domain
             // arrives just once.
             (Target::Route(_), Origin::Leaf { from_hub: true, .. }) => is_mapped,

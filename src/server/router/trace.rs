@@ -36,8 +36,8 @@ pub(crate) struct Trace {
     pub(crate) stream: Option<(Arc<str>, Message)>,
 }
 
-/// The other end of a connection in a trace: its kind, which is a client (0), a server of the cluster (1)
-/// or of another one (4); the connection's number, and a name.
+/// The other end of a connection in a trace: its kind, which is a client (0), a route (1), a gateway (2)
+/// or a leaf link (4); the connection's number, and a name.
 type End = (Option<u32>, Option<u64>, Option<Arc<str>>);
 
 /// A message that is traced, or none.
@@ -96,6 +96,7 @@ impl Router {
             Origin::Client { conn, .. } => self.client_end(conn),
             Origin::Route { from, .. } => self.link_end(&Target::Route(from)),
             Origin::Leaf { conn, .. } => self.link_end(&Target::Leaf(conn)),
+            Origin::Gateway { conn, from, .. } => self.gateway_end(conn, from),
             Origin::Internal | Origin::Consumer => return Ok(None),
         };
         let only = headers.get(TRACE_ONLY).unwrap_or_default().trim_end();
@@ -133,6 +134,10 @@ impl Router {
         (Some(0), client.map(|client| client.id), name)
     }
 
+    fn gateway_end(&self, conn: ConnId, peer: ProcId) -> End {
+        (Some(2), Some(conn.0), Some(self.config.member_name(peer).into()))
+    }
+
     fn link_end(&self, target: &Target) -> End {
         match target {
             Target::Route(peer) => {
@@ -142,6 +147,10 @@ impl Router {
             Target::Leaf(conn) => {
                 let leaf = self.leafs.get(conn);
                 (Some(4), Some(conn.0), leaf.map(|leaf| Arc::clone(&leaf.name)))
+            }
+            Target::Gateway(cluster) => {
+                let out = self.routes.gateways.outbound.get(cluster);
+                out.map_or((None, None, None), |out| self.gateway_end(out.conn, out.peer))
             }
             _ => (None, None, None),
         }
@@ -172,6 +181,9 @@ impl Router {
             trace.to.extend(match target {
                 Target::Leaf(conn) => self.leafs.get(conn).map(|leaf| leaf.peer),
                 Target::Route(peer) => Some(*peer),
+                Target::Gateway(cluster) => {
+                    self.routes.gateways.outbound.get(cluster).map(|out| out.peer)
+                }
                 _ => None,
             });
         }
@@ -241,6 +253,7 @@ impl Router {
             cluster: config.is_clustered().then_some(&config.cluster),
             domain: config.domain.as_deref(),
             ver: SERVER_VERSION,
+            tags: &config.settings.tags,
             feature_flags: FeatureFlags::default(),
             jetstream,
             flags: if jetstream { 7 } else { 0 },

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::backup::{Backup, BackupError};
 use crate::jetstream::consumer::{Admission, AdmissionContext, admit};
-use crate::kernel::{ConnId, Time, TimerId};
+use crate::kernel::{ConnId, ProcId, Time, TimerId};
 use crate::nats::api::response::RestoreResponse;
 use crate::nats::api::{
     ApiError, ConsumerConfig, ConsumerCreateRequest, StreamConfig, TransferAdvisory,
@@ -32,6 +32,8 @@ pub(in crate::server) struct Receiving {
     pub(in crate::server) bytes: u64,
     pub(in crate::server) began: Time,
     pub(in crate::server) asker: Option<ConnId>,
+    /// The server that got the request; its cluster is the default for the stream.
+    asked_at: ProcId,
     timer: TimerId,
 }
 
@@ -48,7 +50,8 @@ impl Transfers {
             format!("$JS.SNAPSHOT.RESTORE.{name}.{}", server.cx.rng().base62(22)).into();
         let timer = server.cx.set_timer(SILENCE, Timer::Transfer(Arc::clone(&key)));
         let (chunks, bytes, began) = (Vec::new(), 0, server.cx.now());
-        let receiving = Receiving { config, chunks, bytes, began, asker, timer };
+        let receiving =
+            Receiving { config, chunks, bytes, began, asker, asked_at: requester.server, timer };
         self.receivings.insert(Arc::clone(&key), receiving);
         let body = RestoreResponse { deliver_subject: key.to_string() };
         let answer = answer(Endpoint::StreamRestore(&name), body);
@@ -120,7 +123,7 @@ impl Receiving {
             return Err(ApiError::restore_failed(why));
         }
         let wrong = |why: ApiError| ApiError::restore_failed(&why.description);
-        let place = cluster.place(cx.rng(), &config).map_err(wrong)?;
+        let place = cluster.place(cx.rng(), &config, self.asked_at).map_err(wrong)?;
         let Placement { peers, group, preferred } = place;
         let (created, consumers) = (cx.now(), Arc::default());
         let mut assignment = Assignment { config, created, peers, group, desired: None, consumers };
@@ -162,7 +165,6 @@ fn admitted(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::ProcId;
     use crate::server::cluster::Cluster;
     use crate::server::config::ServerConfig;
     use crate::server::hosted::{Effects, Streams};

@@ -5,7 +5,7 @@ use crate::jetstream::raft;
 use crate::kernel::{EventId, EventKind, Trace};
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::nats::{Message, NO_RESPONDERS};
-use crate::server::{self, Account, Frame, LeafOp, RouteOp};
+use crate::server::{self, Account, Frame, GatewayOp, LeafOp, RouteOp};
 use crate::world::{Event, Node, Note};
 
 use super::palette::Token;
@@ -150,12 +150,9 @@ impl Class {
     /// Returns the class of a frame that was sent with this event.
     pub fn of(trace: &Trace<Node>, event: &Event) -> Option<Self> {
         let EventKind::Sent { frame, .. } = &event.kind else { return None };
-        Some(match frame {
-            Frame::Route(RouteOp::Raft(raft)) => match &raft.message {
-                raft::Message::AppendResponse { .. } => answer(trace, event.cause),
-                other => Self::of_raft(other),
-            },
-            other => Self::of_frame(other),
+        Some(match frame.raft().map(|raft| &raft.message) {
+            Some(raft::Message::AppendResponse { .. }) => answer(trace, event.cause),
+            _ => Self::of_frame(frame),
         })
     }
 
@@ -172,15 +169,21 @@ impl Class {
             Frame::Server(ServerOp::Msg { message, .. }) => of_delivered(message),
             Frame::Client(_) | Frame::Server(_) => Self::Protocol,
             Frame::Route(RouteOp::Message { to: Some(_), message, .. })
+            | Frame::Gateway(GatewayOp::Message { to: Some(_), message, .. })
             | Frame::Leaf(LeafOp::Message { to: Some(_), message, .. }) => of_consumer(message),
-            Frame::Leaf(LeafOp::Message { message, .. }) => of_routed(message),
+            Frame::Leaf(LeafOp::Message { message, .. })
+            | Frame::Gateway(GatewayOp::Message { message, .. }) => of_routed(message),
+            Frame::Route(RouteOp::Relayed(relayed))
+            | Frame::Gateway(GatewayOp::Relayed(relayed)) => {
+                Self::of_frame(&Frame::Route(relayed.op.clone()))
+            }
             Frame::Route(RouteOp::Message { account, message, .. }) => match account {
                 Account::Global => of_routed(message),
                 Account::System if message.subject.starts_with("_R_.") => Self::ControlReply,
                 Account::System => Self::Control,
             },
             Frame::Route(RouteOp::Raft(raft)) => Self::of_raft(&raft.message),
-            Frame::Route(_) | Frame::Leaf(_) => Self::Protocol,
+            Frame::Route(_) | Frame::Leaf(_) | Frame::Gateway(_) => Self::Protocol,
         }
     }
 
@@ -203,12 +206,15 @@ fn answer(trace: &Trace<Node>, cause: Option<EventId>) -> Class {
                 return Class::ReplicateAck;
             }
             EventKind::Arrived { sent, .. } => {
-                let heartbeat = trace.get(*sent).is_some_and(|sent| match &sent.kind {
-                    EventKind::Sent { frame: Frame::Route(RouteOp::Raft(raft)), .. } => {
-                        raft.message.is_heartbeat()
-                    }
-                    _ => false,
+                let arrived = trace.get(*sent).and_then(|sent| match &sent.kind {
+                    EventKind::Sent { frame, .. } => frame.raft().map(|raft| &raft.message),
+                    _ => None,
                 });
+                // A server that only passes the answer on from a gateway has not seen its reason.
+                if matches!(arrived, Some(raft::Message::AppendResponse { .. })) {
+                    continue;
+                }
+                let heartbeat = arrived.is_some_and(raft::Message::is_heartbeat);
                 return if heartbeat { Class::Heartbeat } else { Class::ReplicateAck };
             }
             _ => {}

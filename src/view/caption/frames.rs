@@ -5,7 +5,7 @@ use crate::jetstream::raft;
 use crate::kernel::ProcId;
 use crate::nats::Message;
 use crate::nats::protocol::{ClientOp, ServerOp};
-use crate::server::{Account, LeafOp, RaftFrame, RouteOp};
+use crate::server::{Account, GatewayOp, LeafOp, RaftFrame, RouteOp};
 use crate::view::Entity;
 use crate::view::base::names::Names;
 use crate::view::base::traffic_class::is_api;
@@ -133,7 +133,7 @@ pub(super) fn route_op(
             }
         }
         RouteOp::Message { message, to: meant, .. } => {
-            passed_on(names, out, message, meant.as_deref(), to, false)
+            passed_on(names, out, message, meant.as_deref(), to, (" routes ", " to "))
         }
         RouteOp::Info { .. } => out.text(" sends its name to ").process(names, to),
         RouteOp::Sub { subject, .. } => out
@@ -149,23 +149,22 @@ pub(super) fn route_op(
         RouteOp::Proposal(_) => {
             out.text(" proposes a change to ").process(names, to).text(", the meta leader")
         }
-        RouteOp::Raft(_) => out,
+        RouteOp::Raft(raft) => raft_message(names, out, raft, to),
+        RouteOp::Relayed(relayed) => route_op(names, out, &relayed.op, relayed.to.unwrap_or(to)),
         RouteOp::Ping => pings(names, out, to),
         RouteOp::Pong => pongs(names, out, to),
     }
 }
 
-/// Describes a message that a server forwards to another server of its cluster or over a leaf link.
+/// Describes a message that a server forwards to another one, with the words before and after it.
 fn passed_on(
     names: Names<'_>,
     out: CaptionBuilder,
     message: &Message,
     meant: Option<&str>,
     to: ProcId,
-    to_leaf: bool,
+    (verb, over): (&str, &str),
 ) -> CaptionBuilder {
-    let (verb, over) =
-        if to_leaf { (" sends ", " over the leaf link to ") } else { (" routes ", " to ") };
     let say_to =
         |out: CaptionBuilder, what: &str| out.text(verb).text(what).text(over).process(names, to);
     if let Some(meant) = meant {
@@ -191,6 +190,38 @@ fn passed_on(
     }
 }
 
+pub(super) fn gateway_op(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    op: &GatewayOp,
+    to: ProcId,
+) -> CaptionBuilder {
+    let tells = |out: CaptionBuilder, what| out.text(" tells ").process(names, to).text(what);
+    match op {
+        GatewayOp::Message { message, to: meant, .. } => passed_on(
+            names,
+            out,
+            message,
+            meant.as_deref(),
+            to,
+            (" sends ", " over the gateway to "),
+        ),
+        GatewayOp::Relayed(relayed) => route_op(names, out, &relayed.op, relayed.to.unwrap_or(to)),
+        GatewayOp::Info { .. } | GatewayOp::Connect { .. } => {
+            out.text(" sends its name over the gateway to ").process(names, to)
+        }
+        GatewayOp::Servers { .. } => tells(out, " which servers of its cluster are up"),
+        GatewayOp::Sub { subject, .. } => {
+            tells(out, " that its cluster has a subscriber for ").subject(subject)
+        }
+        GatewayOp::Unsub { subject, .. } => {
+            tells(out, " that its cluster has no subscriber for ").subject(subject)
+        }
+        GatewayOp::Ping => pings(names, out, to),
+        GatewayOp::Pong => pongs(names, out, to),
+    }
+}
+
 pub(super) fn leaf_op(
     names: Names<'_>,
     out: CaptionBuilder,
@@ -203,9 +234,14 @@ pub(super) fn leaf_op(
             .code(&api_name(&message.subject))
             .text(" over the leaf link to ")
             .process(names, to),
-        LeafOp::Message { message, to: meant, .. } => {
-            passed_on(names, out, message, meant.as_deref(), to, true)
-        }
+        LeafOp::Message { message, to: meant, .. } => passed_on(
+            names,
+            out,
+            message,
+            meant.as_deref(),
+            to,
+            (" sends ", " over the leaf link to "),
+        ),
         LeafOp::Info(_) => out.text(" sends its name over the leaf link to ").process(names, to),
         LeafOp::Connect(_) => out.text(" connects to ").process(names, to).text(" as its leaf"),
         LeafOp::Sub { subject, .. } => {

@@ -216,6 +216,12 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             .process(names, *peer)
             .text(": their leaf link is configured not to carry ")
             .code(pattern),
+        Note::Gateway { cluster, peer, is_up } => out
+            .class(Class::Protocol)
+            .process(names, me)
+            .text(if *is_up { " opens its gateway to " } else { " loses its gateway to " })
+            .process(names, *peer)
+            .text(&format!(" in {cluster}")),
         Note::LoopFound { peer } => out
             .class(Class::Protocol)
             .fault()

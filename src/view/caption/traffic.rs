@@ -3,7 +3,7 @@
 use crate::jetstream::raft;
 use crate::kernel::{DropReason, EventId, EventKind, ProcId, ProcState};
 use crate::nats::protocol::{ClientOp, ServerOp};
-use crate::server::{Account, Frame, LeafOp, RouteOp};
+use crate::server::{Account, Frame, GatewayOp, LeafOp, RouteOp};
 use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::model::Caption;
@@ -12,7 +12,7 @@ use crate::world::Event;
 
 use super::HopEvents;
 use super::api_name::api_name;
-use super::frames::{client_op, leaf_op, raft_message, route_op, server_op};
+use super::frames::{client_op, gateway_op, leaf_op, route_op, server_op};
 use super::pulls_and_acks::AckMessage;
 use super::reply::{Reply, kind_of_reply, reply};
 
@@ -25,9 +25,9 @@ pub(super) fn sent(names: Names<'_>, event: &Event) -> Caption {
     match frame {
         Frame::Client(op) => client_op(names, out, op, to),
         Frame::Server(op) => server_op(names, out, op, to),
-        Frame::Route(RouteOp::Raft(raft)) => raft_message(names, out, raft, to),
         Frame::Route(op) => route_op(names, out, op, to),
         Frame::Leaf(op) => leaf_op(names, out, op, to),
+        Frame::Gateway(op) => gateway_op(names, out, op, to),
     }
     .build()
 }
@@ -110,6 +110,7 @@ fn subject(frame: &Frame) -> Option<String> {
     let (Frame::Client(ClientOp::Pub(message))
     | Frame::Server(ServerOp::Msg { message, .. })
     | Frame::Route(RouteOp::Message { account: Account::Global, message, .. })
+    | Frame::Gateway(GatewayOp::Message { message, .. })
     | Frame::Leaf(LeafOp::Message { message, .. })) = frame
     else {
         return None;
@@ -122,7 +123,7 @@ fn subject(frame: &Frame) -> Option<String> {
 
 /// Returns what an answer says, if its name leaves that open.
 pub(super) fn contents(frame: &Frame) -> &'static str {
-    let Frame::Route(RouteOp::Raft(raft)) = frame else { return "" };
+    let Some(raft) = frame.raft() else { return "" };
     match &raft.message {
         raft::Message::VoteResponse { granted: false, .. } => ": no vote",
         raft::Message::AppendResponse { success: false, .. } => ": the append is rejected",
@@ -136,8 +137,8 @@ pub(super) fn what(frame: &Frame) -> String {
     if let Some(answered) = message.and_then(AckMessage::of) {
         return answered.words();
     }
-    let name = match frame {
-        Frame::Route(RouteOp::Raft(raft)) => match &raft.message {
+    let name = match (frame.raft(), frame) {
+        (Some(raft), _) => match &raft.message {
             raft::Message::Append { entries, .. } if entries.is_empty() => "a heartbeat",
             raft::Message::Append { .. } => "a log entry",
             raft::Message::AppendResponse { success: true, .. } => "the confirmation",
@@ -148,8 +149,8 @@ pub(super) fn what(frame: &Frame) -> String {
             }
             raft::Message::InstallSnapshot { .. } => "the snapshot",
         },
-        Frame::Client(op) if message.is_none() => op.verb(),
-        Frame::Server(op) if message.is_none() => op.verb(),
+        (_, Frame::Client(op)) if message.is_none() => op.verb(),
+        (_, Frame::Server(op)) if message.is_none() => op.verb(),
         _ => match message.map(|message| (kind_of_reply(message), &message.subject)) {
             Some((Reply::Stored(_), _)) => "the ack",
             Some((Reply::Refused | Reply::ApiError, _)) => "the error",

@@ -260,8 +260,10 @@ impl Drawing<'_> {
                 _ => None,
             });
             // A message that is forwarded between servers has its label on the first hop.
-            let to_or_from_app =
-                !matches!(frame, Some(server::Frame::Route(_) | server::Frame::Leaf(_)));
+            let to_or_from_app = !matches!(
+                frame,
+                Some(server::Frame::Route(_) | server::Frame::Leaf(_) | server::Frame::Gateway(_))
+            );
             let wanted = match arrow.class {
                 Class::Mirror => true,
                 Class::Publish | Class::Deliver | Class::Rejection | Class::Ack => to_or_from_app,

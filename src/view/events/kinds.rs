@@ -100,6 +100,8 @@ fn of_server(note: &server::Note) -> &'static KindInfo {
         Note::NoResponders { .. } => row!("no responders", 84, part(Refused)),
         Note::Traced { .. } => row!("traced", 83, None),
         Note::Withheld { .. } => row!("not sent on", 36, part(Refused)),
+        Note::Gateway { is_up: true, .. } => row!("gateway up", 36, None),
+        Note::Gateway { is_up: false, .. } => row!("gateway lost", 36, None),
         Note::LoopFound { .. } => row!("loop found", 84, step(Refused)),
         Note::ApiHandled { .. } => row!("API request", 30, None),
         Note::Consumer { what, .. } => of_consumer(what),

@@ -15,8 +15,8 @@ use crate::nats::codec::{write_client_op, write_server_op};
 use crate::nats::go_json;
 use crate::nats::{Message, Subject};
 use crate::server::{
-    Account, DOMAIN_QUEUE, Frame, GroupEntry, LeafOp, META, MetaCommand, MoveStep, RaftFrame,
-    RouteOp,
+    Account, DOMAIN_QUEUE, Frame, GatewayOp, GroupEntry, LeafOp, META, MetaCommand, MoveStep,
+    RaftFrame, RouteOp,
 };
 use crate::world::{Event, Node};
 
@@ -67,7 +67,7 @@ pub fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLi
         direction: match frame {
             Frame::Client(_) => Direction::ToServer,
             Frame::Server(_) => Direction::ToApp,
-            Frame::Route(_) | Frame::Leaf(_) => Direction::Between,
+            Frame::Route(_) | Frame::Leaf(_) | Frame::Gateway(_) => Direction::Between,
         },
         verb: verb.to_owned(),
         rest: rest.to_owned(),
@@ -99,6 +99,22 @@ pub fn wire_text(frame: &Frame) -> WireText {
         }
         Frame::Leaf(op) => {
             bytes.extend_from_slice(leaf_line(op).as_bytes());
+            bytes.extend_from_slice(b"\r\n");
+        }
+        Frame::Route(RouteOp::Relayed(relayed)) | Frame::Gateway(GatewayOp::Relayed(relayed)) => {
+            return wire_text(&Frame::Route(relayed.op.clone()));
+        }
+        Frame::Gateway(GatewayOp::Message { message, to, queues, .. }) => {
+            write_routed(
+                ["RMSG", Account::Global.name()],
+                message,
+                to.as_ref(),
+                queues,
+                &mut bytes,
+            );
+        }
+        Frame::Gateway(op) => {
+            bytes.extend_from_slice(gateway_line(op).as_bytes());
             bytes.extend_from_slice(b"\r\n");
         }
         Frame::Route(RouteOp::Raft(raft)) => return raft_text(frame, raft),
@@ -179,7 +195,33 @@ fn route_line(op: &RouteOp) -> String {
         RouteOp::Proposal(command) => format!("RMSG $SYS $NRG.P.{META} {}", meta_text(command)),
         RouteOp::Ping => "PING".to_owned(),
         RouteOp::Pong => "PONG".to_owned(),
-        RouteOp::Message { .. } | RouteOp::Raft(_) => String::new(),
+        RouteOp::Message { .. } | RouteOp::Raft(_) | RouteOp::Relayed(_) => String::new(),
+    }
+}
+
+fn gateway_line(op: &GatewayOp) -> String {
+    let interest = |key: (&Subject, &Option<Subject>), weight| {
+        route_line(&RouteOp::interest((key.0.clone(), key.1.clone()), weight, None))
+    };
+    match op {
+        GatewayOp::Info { name, cluster } => {
+            format!("INFO {}", json!({ "server_name": name, "gateway": cluster }))
+        }
+        GatewayOp::Connect { name, cluster } => {
+            format!("CONNECT {}", json!({ "name": name, "gateway": cluster }))
+        }
+        GatewayOp::Servers { connected, stopped } => {
+            format!(
+                "RMSG $SYS $SYS.SERVER.*.STATSZ {} connected, {} stopped",
+                connected.len(),
+                stopped.len()
+            )
+        }
+        GatewayOp::Sub { subject, queue } => interest((subject, queue), 1),
+        GatewayOp::Unsub { subject, queue } => interest((subject, queue), 0),
+        GatewayOp::Ping => "PING".to_owned(),
+        GatewayOp::Pong => "PONG".to_owned(),
+        GatewayOp::Message { .. } | GatewayOp::Relayed(_) => String::new(),
     }
 }
 
@@ -353,8 +395,15 @@ mod tests {
         let frame = |queues: Vec<Subject>, message: &Message| {
             let account = Account::Global;
             let message = message.clone();
-            let op =
-                RouteOp::Message { account, message, to: None, queues, plain: true, origin: None };
+            let op = RouteOp::Message {
+                account,
+                message,
+                to: None,
+                queues,
+                plain: true,
+                origin: None,
+                reply_to: None,
+            };
             wire_text(&Frame::Route(op)).line
         };
         assert_eq!(frame(vec![], &message), "RMSG $G tasks.x _INBOX.1 1");
@@ -368,7 +417,15 @@ mod tests {
         let (account, queues) = (Account::Global, Vec::new());
         let message = Message::new("tasks.x", "y").with_reply("$JS.ACK.S.c.1.1.1.0.0");
         let to = Some("_INBOX.1".into());
-        let op = RouteOp::Message { account, message, to, queues, plain: true, origin: None };
+        let op = RouteOp::Message {
+            account,
+            message,
+            to,
+            queues,
+            plain: true,
+            origin: None,
+            reply_to: None,
+        };
         let line = wire_text(&Frame::Route(op)).line;
         assert_eq!(line, "RMSG $G _INBOX.1 $JS.ACK.S.c.1.1.1.0.0@tasks.x 1");
     }

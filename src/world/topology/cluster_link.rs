@@ -1,14 +1,14 @@
-//! A link between two clusters in a topology: which one is the leaf, the properties of the network, and the
-//! denied subjects.
+//! A link between two clusters in a topology: its kind, the properties of the network, and the denied
+//! subjects.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{LinkSpec, Span};
 use crate::nats::subject::is_valid_pattern;
 
-use super::{Cluster, Topology, TopologyError};
+use super::{Cluster, Topology, TopologyError, super_cluster};
 
 /// A link between two clusters.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,7 +17,7 @@ pub struct ClusterLink {
     /// The kind of link.
     #[serde(default)]
     pub kind: LinkKind,
-    /// The leaf: each of its servers dials a server of the other cluster.
+    /// The leaf: each of its servers dials a server of the other cluster. A gateway's ends are alike.
     pub from: String,
     /// The hub.
     pub to: String,
@@ -61,61 +61,83 @@ impl ClusterLink {
             deny_exports: Vec::new(),
         }
     }
+
+    /// Returns a gateway with a latency of 20 ms.
+    pub fn gateway(from: &str, to: &str) -> Self {
+        Self { kind: LinkKind::Gateway, ..Self::leaf(from, to) }
+    }
+
+    /// Returns the cluster at its other end, if it has an end at this one.
+    pub fn other_end(&self, cluster: &str) -> Option<&str> {
+        let ends = [(&self.from, &self.to), (&self.to, &self.from)];
+        ends.into_iter().find(|(one, _)| *one == cluster).map(|(_, other)| other.as_str())
+    }
 }
 
 /// Checks that the links of a topology are possible.
 pub(super) fn check(topology: &Topology) -> Result<(), TopologyError> {
-    let find = |name: &str| topology.clusters.iter().find(|cluster| cluster.name == name);
-    let mut domains: BTreeSet<&str> = BTreeSet::new();
-    let mut joined: BTreeSet<&str> = BTreeSet::new();
+    let mut domains = BTreeMap::new();
     for (n, link) in topology.links.iter().enumerate() {
-        let wrong = |why: String| {
-            let (from, to) = (link.from.clone(), link.to.clone());
-            Err(TopologyError::Link { from, to, why })
-        };
-        if link.kind == LinkKind::Gateway {
-            return wrong("gateways are not simulated yet; use leafnode".to_owned());
-        }
-        if link.from == link.to {
-            return wrong("a link connects two clusters, not one with itself".to_owned());
-        }
-        let same = |other: &ClusterLink| {
-            (&other.from, &other.to) == (&link.from, &link.to)
-                || (&other.from, &other.to) == (&link.to, &link.from)
-        };
-        if topology.links.iter().take(n).any(same) {
-            return wrong("the two are connected already".to_owned());
-        }
-        for name in [&link.from, &link.to] {
-            let Some(cluster) = find(name) else {
-                let known: Vec<&str> = topology.clusters.iter().map(|c| &*c.name).collect();
-                let known = known.join(", ");
-                return wrong(format!("there is no cluster {name:?}; there are {known}"));
-            };
-            if !joined.insert(&cluster.name) || !has_jetstream(cluster) {
-                continue;
-            }
-            match &cluster.domain {
-                Some(domain) if domains.insert(domain) => {}
-                Some(domain) => {
-                    return wrong(format!(
-                        "the domain {domain:?} of {name} is also the domain of another cluster; each \
-                         needs one of its own"
-                    ));
-                }
-                None => {
-                    return wrong(format!(
-                        "{name} needs a JetStream domain of its own, such as \"domain\": {name:?}"
-                    ));
-                }
-            }
-        }
-        let denied = link.deny_imports.iter().chain(&link.deny_exports);
-        if let Some(pattern) = denied.into_iter().find(|pattern| !is_valid_pattern(pattern)) {
-            return wrong(format!("{pattern:?} is not a subject"));
-        }
+        let checked = ends(topology, n, link).and_then(|[from, to]| match link.kind {
+            LinkKind::Gateway => super_cluster::check(topology, link, (from.1, to.1)),
+            LinkKind::Leaf => check_leaf(topology, link, [from, to], &mut domains),
+        });
+        checked.map_err(|why| TopologyError::Link {
+            from: link.from.clone(),
+            to: link.to.clone(),
+            why,
+        })?;
     }
     Ok(())
+}
+
+/// A cluster, with its index in the topology.
+type End<'a> = (usize, &'a Cluster);
+
+/// Returns the clusters that the link with the index `n` connects, if no earlier one does.
+fn ends<'a>(topology: &'a Topology, n: usize, link: &ClusterLink) -> Result<[End<'a>; 2], String> {
+    if link.from == link.to {
+        return Err("a link connects two clusters, not one with itself".to_owned());
+    }
+    if topology.links.iter().take(n).any(|other| other.other_end(&link.from) == Some(&*link.to)) {
+        return Err("the two are connected already".to_owned());
+    }
+    let find = |name: &str| {
+        let found = topology.clusters.iter().enumerate().find(|(_, cluster)| cluster.name == name);
+        found.ok_or_else(|| {
+            let known: Vec<&str> = topology.clusters.iter().map(|c| &*c.name).collect();
+            format!("there is no cluster {name:?}; there are {}", known.join(", "))
+        })
+    };
+    Ok([find(&link.from)?, find(&link.to)?])
+}
+
+/// Checks a leaf link. `domains`: those of the earlier links, each with its JetStream.
+fn check_leaf<'a>(
+    topology: &Topology,
+    link: &ClusterLink,
+    ends: [End<'a>; 2],
+    domains: &mut BTreeMap<&'a str, usize>,
+) -> Result<(), String> {
+    for (index, cluster) in ends.into_iter().filter(|(_, cluster)| has_jetstream(cluster)) {
+        let (name, jetstream) = (&cluster.name, topology.jetstream_of(index));
+        let Some(domain) = &cluster.domain else {
+            return Err(format!(
+                "{name} needs a JetStream domain of its own, such as \"domain\": {name:?}"
+            ));
+        };
+        if *domains.entry(domain).or_insert(jetstream) != jetstream {
+            return Err(format!(
+                "the domain {domain:?} of {name} is also the domain of another cluster; each needs one of \
+                 its own"
+            ));
+        }
+    }
+    let mut denied = link.deny_imports.iter().chain(&link.deny_exports);
+    match denied.find(|pattern| !is_valid_pattern(pattern)) {
+        Some(pattern) => Err(format!("{pattern:?} is not a subject")),
+        None => Ok(()),
+    }
 }
 
 /// Returns whether any server of a cluster has JetStream.

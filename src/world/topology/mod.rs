@@ -2,6 +2,7 @@
 
 mod cluster_link;
 mod numbers;
+mod super_cluster;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -29,7 +30,7 @@ pub struct Topology {
     /// The date at which the simulation begins.
     #[serde(default, skip_serializing_if = "is_default")]
     pub start: Time,
-    /// The clusters; each is its own JetStream.
+    /// The clusters; each is its own JetStream, unless gateways join it to others.
     pub clusters: Vec<Cluster>,
     /// The links between clusters; unlinked clusters know nothing of each other.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -53,7 +54,7 @@ pub struct Cluster {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
     /// The names of its servers, 1 to 5. A single server is no cluster: like a real one, it has no routes
-    /// and no meta group.
+    /// and, without gateways, no meta group.
     pub servers: Vec<String>,
     /// The settings of its servers, by name; servers that are not listed have the defaults.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -192,9 +193,9 @@ pub enum TopologyError {
     /// A link between clusters that is not possible.
     #[error("the link from {from} to {to} is not possible: {why}")]
     Link {
-        /// The leaf.
+        /// The leaf, or one end of a gateway.
         from: String,
-        /// Its hub.
+        /// Its hub, or the other end.
         to: String,
         /// The reason, and what would be right.
         why: String,

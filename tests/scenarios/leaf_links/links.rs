@@ -222,7 +222,7 @@ fn a_topology_that_cannot_be_says_why() {
         }
     };
     let cases: [(Change, &str); 6] = [
-        (|t| t.links[0].kind = LinkKind::Gateway, "gateways are not simulated yet"),
+        (|t| t.links[0].kind = LinkKind::Gateway, "need the same domain, or none"),
         (|t| t.links[0].to = "edge".to_owned(), "not one with itself"),
         (
             |t| t.links[0].to = "nowhere".to_owned(),

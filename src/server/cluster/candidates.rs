@@ -1,0 +1,83 @@
+//! The servers that a stream may live on: those of one cluster that have the tags of its placement.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use crate::kernel::ProcId;
+use crate::nats::api::{ApiError, StreamConfig};
+
+use super::Cluster;
+
+/// The reasons why servers were not chosen for a stream.
+#[derive(Debug, Default)]
+pub(super) struct Rejections<'a> {
+    /// True if a cluster has enough servers, but no quorum of them is up.
+    pub(super) offline: bool,
+    /// Tags that a server lacked.
+    missing: BTreeSet<&'a str>,
+    /// Tags that a server had, and must not have.
+    excluded: BTreeSet<&'a str>,
+}
+
+impl fmt::Display for Rejections<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("no suitable peers for placement")?;
+        if self.offline {
+            f.write_str(", peer offline")?;
+        }
+        for (what, tags) in [("not matched", &self.missing), ("excluded", &self.excluded)] {
+            if !tags.is_empty() {
+                let tags: Vec<&str> = tags.iter().copied().collect();
+                write!(f, ", tags {what} ['{}']", tags.join("', '"))?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl From<Rejections<'_>> for ApiError {
+    fn from(rejections: Rejections<'_>) -> Self {
+        Self::no_peers(rejections)
+    }
+}
+
+impl Cluster {
+    /// Returns the clusters that a stream may go to, best first: the one that its placement names, or else
+    /// all, beginning with that of the server which got the request.
+    pub(super) fn clusters_for<'a>(
+        &'a self,
+        config: &'a StreamConfig,
+        asker: ProcId,
+    ) -> Vec<&'a str> {
+        match config.placement.as_ref().filter(|placement| !placement.cluster.is_empty()) {
+            Some(placement) => vec![placement.cluster.as_str()],
+            None => self.config.clusters_near(asker),
+        }
+    }
+
+    /// Returns the servers of a cluster that match the tags of a stream's placement, in any letter case. A
+    /// tag that begins with `!` excludes the servers that have it. Each other server is rejected at the first
+    /// tag that it does not match.
+    pub(super) fn candidates<'a>(
+        &self,
+        cluster: &str,
+        config: &'a StreamConfig,
+        rejections: &mut Rejections<'a>,
+    ) -> Vec<ProcId> {
+        let wanted = config.placement.as_ref().map_or(&[][..], |placement| &placement.tags);
+        let matches = |server: &ProcId| {
+            let own = self.config.tags.get(server).map_or(&[][..], Vec::as_slice);
+            let has = |tag: &str| own.iter().any(|own| own.eq_ignore_ascii_case(tag));
+            for tag in wanted {
+                match tag.strip_prefix('!') {
+                    Some(tag) if has(tag) => rejections.excluded.insert(tag),
+                    None if !has(tag) => rejections.missing.insert(tag.as_str()),
+                    _ => continue,
+                };
+                return false;
+            }
+            true
+        };
+        self.config.servers_in(cluster).filter(matches).collect()
+    }
+}

@@ -1,0 +1,31 @@
+//! Whether the servers of a world have found each other, after their start or after a fault.
+
+use crate::kernel::{ProcId, ProcState};
+use crate::server::Server;
+
+use super::World;
+
+impl World {
+    /// Returns whether the routes, leaf links and gateways between the servers that run are up and, where
+    /// most servers of a JetStream run, its meta group has a leader.
+    pub fn is_ready(&self) -> bool {
+        let mut running = self.servers().filter(|(_, state, _)| *state == ProcState::Up);
+        running.all(|(_, _, server)| self.has_joined(server))
+    }
+
+    fn has_joined(&self, server: &Server) -> bool {
+        let is_up = |server: ProcId| self.sim.state(server) == Some(ProcState::Up);
+        let (config, router) = (server.config(), server.router());
+        let running = config.peers().filter(|(id, _)| is_up(*id)).count();
+        let has_quorum = running * 2 > config.peers().count();
+        let is_led = server.meta().is_none_or(|meta| !has_quorum || meta.leader().is_some());
+        let members = config.members.iter().filter(|(id, _)| is_up(*id)).count();
+        let hubs = config.leafs.iter().filter(|hub| hub.servers.iter().copied().any(is_up));
+        let remotes =
+            config.gateways.iter().filter(|remote| remote.servers.iter().any(|(id, _)| is_up(*id)));
+        is_led
+            && router.peers().count() + 1 == members
+            && router.leafs().filter(|leaf| leaf.is_spoke).count() == hubs.count()
+            && router.gateways().filter(|gateway| gateway.is_outbound).count() == remotes.count()
+    }
+}
