@@ -14,8 +14,11 @@ use super::World;
 /// A consumer with all its replicas.
 #[derive(Debug, Clone)]
 pub struct ConsumerView<'a> {
-    /// The index of its cluster in the topology.
+    /// The index of its cluster in the topology; while it moves to another, that of the [best](Self::best)
+    /// replica.
     pub cluster: usize,
+    /// The JetStream of its stream: see [`World::jetstream_of`].
+    pub jetstream: usize,
     /// Its stream.
     pub stream: &'a Arc<str>,
     /// Its name.
@@ -103,13 +106,14 @@ impl World {
     pub fn consumers(&self) -> Vec<ConsumerView<'_>> {
         let mut views: BTreeMap<(usize, &str, &str), ConsumerView<'_>> = BTreeMap::new();
         for (server, state, node) in self.servers() {
-            let cluster = self.cluster_of(server).unwrap_or(0);
+            let jetstream = self.jetstream_of(server);
             for (stream, hosted) in node.streams() {
                 for (name, about) in &hosted.consumers {
                     let HostedConsumer { consumer, group, leading, .. } = about;
-                    let view = views.entry((cluster, &**stream, &**name)).or_insert_with(|| {
+                    let view = views.entry((jetstream, &**stream, &**name)).or_insert_with(|| {
                         ConsumerView {
-                            cluster,
+                            cluster: jetstream,
+                            jetstream,
                             stream,
                             name,
                             group: group.as_ref().map(|(group, _)| group),
@@ -126,13 +130,20 @@ impl World {
                 }
             }
         }
-        views.into_values().collect()
+        let mut views: Vec<ConsumerView<'_>> = views.into_values().collect();
+        for view in &mut views {
+            view.cluster =
+                view.best().and_then(|best| self.cluster_of(best.server)).unwrap_or(view.cluster);
+        }
+        views.sort_by_key(|view| view.cluster);
+        views
     }
 
-    /// Returns the consumers of one stream, by name.
+    /// Returns the consumers of the stream that a name means in a cluster, by name.
     pub fn consumers_of(&self, cluster: usize, stream: &str) -> Vec<ConsumerView<'_>> {
         let all = self.consumers().into_iter();
-        all.filter(|view| view.cluster == cluster && **view.stream == *stream).collect()
+        let jetstream = self.topology.jetstream_of(cluster);
+        all.filter(|view| view.jetstream == jetstream && **view.stream == *stream).collect()
     }
 
     /// Returns one consumer.

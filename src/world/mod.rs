@@ -107,6 +107,11 @@ impl World {
     pub fn cluster_of(&self, process: ProcId) -> Option<usize> {
         self.clusters.get(process.0 as usize).copied()
     }
+    /// Returns the JetStream of a server, or of the cluster that a client connects to, as the index of its
+    /// first cluster: all clusters of a super-cluster share one. See [`Topology::jetstream_of`].
+    pub fn jetstream_of(&self, process: ProcId) -> usize {
+        self.topology.jetstream_of(self.cluster_of(process).unwrap_or(0))
+    }
     /// Returns the name of the cluster of a process.
     pub fn cluster_name(&self, process: ProcId) -> String {
         let clusters = &self.topology.clusters;
@@ -117,7 +122,7 @@ impl World {
     pub fn cluster_index(&self, name: &str) -> Option<usize> {
         self.topology.clusters.iter().position(|cluster| cluster.name == name)
     }
-    /// Returns the index in the topology of the cluster with this JetStream domain.
+    /// Returns the index in the topology of the first cluster with this JetStream domain.
     pub fn cluster_with_domain(&self, domain: &str) -> Option<usize> {
         let is_it = |cluster: &Cluster| cluster.domain.as_deref() == Some(domain);
         self.topology.clusters.iter().position(is_it)

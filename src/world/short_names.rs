@@ -83,6 +83,7 @@ impl World {
         name: &str,
     ) -> Result<Option<&str>, AmbiguousName> {
         let stream = format!("{prefix}{name}");
-        self.topology().only_cluster(name, |n| self.stream(n, &stream).is_some())
+        self.topology()
+            .only_cluster(name, |n| self.stream(n, &stream).is_some_and(|view| view.cluster == n))
     }
 }

@@ -85,20 +85,32 @@ impl World {
         views
     }
 
-    /// Returns the cluster of an origin of a stream in a cluster; `None` if no cluster has its domain.
+    /// Returns the cluster of an origin of a stream in a cluster; `None` if no cluster has its domain. For an
+    /// origin that does not exist, it is a cluster of the JetStream in which it is missing.
     pub fn origin_cluster(&self, cluster: usize, source: &StreamSource) -> Option<usize> {
+        let jetstream = self.origin_jetstream(cluster, source)?;
+        let first = self.topology.clusters.get(jetstream)?;
+        if self.topology.gateways_of(&first.name).is_empty() {
+            return Some(jetstream);
+        }
+        Some(self.stream(jetstream, &source.name).map_or(jetstream, |origin| origin.cluster))
+    }
+
+    /// Returns the JetStream of an origin of a stream in a cluster; `None` if no cluster has its domain.
+    pub fn origin_jetstream(&self, cluster: usize, source: &StreamSource) -> Option<usize> {
         let external = source.external.as_ref();
         match external.and_then(|external| external.domain()) {
-            None => Some(cluster),
+            None => Some(self.topology.jetstream_of(cluster)),
             Some(domain) => self.cluster_with_domain(domain),
         }
     }
 
     fn look_at_origin(&self, view: &mut SourcingView<'_>) {
         let (name, consumer) = (&view.sourcing.source().name, view.consumer().cloned());
+        let jetstream = self.origin_jetstream(view.cluster, view.sourcing.source());
         let mut last = 0;
         for (server, _, node) in self.servers() {
-            if self.cluster_of(server) != view.origin_cluster {
+            if Some(self.jetstream_of(server)) != jetstream {
                 continue;
             }
             let Some(hosted) = node.stream(name) else { continue };

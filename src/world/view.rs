@@ -14,8 +14,11 @@ use super::World;
 /// A stream with all its replicas.
 #[derive(Debug, Clone)]
 pub struct StreamView<'a> {
-    /// The index of its cluster in the topology.
+    /// The index of its cluster in the topology. While it moves to another cluster it has replicas in both,
+    /// and this is the cluster of the [best](Self::best) one.
     pub cluster: usize,
+    /// Its JetStream, in which its name is unique: see [`World::jetstream_of`].
+    pub jetstream: usize,
     /// Its name.
     pub name: &'a Arc<str>,
     /// Its Raft group, if it is replicated.
@@ -80,11 +83,12 @@ impl World {
     pub fn streams(&self) -> Vec<StreamView<'_>> {
         let mut views: BTreeMap<(usize, &str), StreamView<'_>> = BTreeMap::new();
         for (server, state, node) in self.servers() {
-            let cluster = self.cluster_of(server).unwrap_or(0);
+            let jetstream = self.jetstream_of(server);
             for (name, hosted) in node.streams() {
                 let HostedStream { stream, group, leading, .. } = hosted;
-                let view = views.entry((cluster, &**name)).or_insert_with(|| StreamView {
-                    cluster,
+                let view = views.entry((jetstream, &**name)).or_insert_with(|| StreamView {
+                    cluster: jetstream,
+                    jetstream,
                     name,
                     group: group.as_ref().map(|(group, _)| group),
                     replicas: Vec::new(),
@@ -98,12 +102,19 @@ impl World {
                 });
             }
         }
-        views.into_values().collect()
+        let mut views: Vec<StreamView<'_>> = views.into_values().collect();
+        for view in &mut views {
+            view.cluster =
+                view.best().and_then(|best| self.cluster_of(best.server)).unwrap_or(view.cluster);
+        }
+        views.sort_by_key(|view| view.cluster);
+        views
     }
 
-    /// Returns one stream.
+    /// Returns the stream that a name means in a cluster. In a super-cluster, it may be placed in another.
     pub fn stream(&self, cluster: usize, name: &str) -> Option<StreamView<'_>> {
-        self.streams().into_iter().find(|view| view.cluster == cluster && **view.name == *name)
+        let jetstream = self.topology.jetstream_of(cluster);
+        self.streams().into_iter().find(|view| view.jetstream == jetstream && **view.name == *name)
     }
 
     /// Returns what `$JS.API.STREAM.INFO` would answer now, as its leader (or best replica) knows it.

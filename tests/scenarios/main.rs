@@ -16,6 +16,7 @@ mod connections;
 mod consumers;
 mod damaged_disk;
 mod fuzz;
+mod gateways;
 mod injected_faults;
 mod leaf_links;
 mod lessons;

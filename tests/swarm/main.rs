@@ -4,7 +4,7 @@
 //!
 //! Every world follows from its seed. `cargo xtask swarm --seeds N --first S` runs N of them from S on; a
 //! seed that fails is printed, with the command that runs it again. The other modules have their own plans
-//! for a [`Storm`]: changing replicas, mirrors, a consumer, writers of a bucket.
+//! for a [`Storm`]: super-clusters, changing replicas, mirrors, a consumer, writers of a bucket.
 #![cfg(not(target_arch = "wasm32"))]
 #![allow(
     clippy::unwrap_used,
@@ -19,6 +19,7 @@ mod buckets;
 mod cluster;
 mod fault_counts;
 mod faults;
+mod gateways;
 mod linearizable;
 mod mirrors;
 mod plan;

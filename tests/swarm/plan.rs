@@ -7,7 +7,7 @@ use windtunnel::client::kv::{Bucket, Op, OpKind};
 use windtunnel::client::{Behaviour, Call, ConsumerDraft};
 use windtunnel::kernel::{LinkSpec, Ratio, Rng, Span};
 use windtunnel::server::{JetStreamSettings, ServerSettings};
-use windtunnel::world::{ClientSpec, Cluster, ClusterLink, Role, Setup, Topology};
+use windtunnel::world::{ClientSpec, Cluster, ClusterLink, LinkKind, Role, Setup, Topology};
 
 use crate::cluster::api;
 use crate::storm::Storm;
@@ -70,9 +70,15 @@ impl Plan {
         let mut rng = Rng::new(seed).fork("plan");
         let clusters = clusters(&mut rng);
         let (shape, links) = links(&mut rng, &clusters);
-        let sizes: Vec<usize> = clusters.iter().map(|cluster| cluster.servers.len()).collect();
-        let about = format!("{shape} of {sizes:?} servers");
         let topology = Topology { seed, clusters, links, ..Topology::single("c", &["n"]) };
+        Self::with_streams(rng, topology, shape)
+    }
+
+    /// Plans faults of all kinds for these clusters, with streams of all kinds.
+    pub(crate) fn with_streams(mut rng: Rng, topology: Topology, shape: &str) -> Self {
+        let sizes: Vec<usize> =
+            topology.clusters.iter().map(|cluster| cluster.servers.len()).collect();
+        let (seed, about) = (topology.seed, format!("{shape} of {sizes:?} servers"));
         let mut plan = Self::new(topology, about);
         for at in 0..sizes.len() {
             plan.fill(&mut rng, at);
@@ -84,7 +90,8 @@ impl Plan {
         for at in 0..sizes.len() {
             plan.hand_on(&mut rng, at);
         }
-        if rng.below(2) == 0 {
+        let has_gateways = plan.topology.links.iter().any(|link| link.kind == LinkKind::Gateway);
+        if rng.below(2) == 0 && !has_gateways {
             plan.stay_at_home(&mut rng);
         }
         plan.flush(&mut Rng::new(seed).fork("flush"));
@@ -224,11 +231,12 @@ impl Plan {
 
     /// Returns the source configuration for a stream of cluster `of` in cluster `at`.
     fn origin(&self, kind: &str, of: usize, at: usize, more: &str) -> String {
-        let of_name = &self.topology.clusters[of].name;
-        let external = if of == at {
-            String::new()
-        } else {
-            format!(r#","external":{{"api":"$JS.{of_name}.API"}}"#)
+        let Cluster { name: of_name, domain, .. } = &self.topology.clusters[of];
+        let external = match domain {
+            Some(other) if *domain != self.topology.clusters[at].domain => {
+                format!(r#","external":{{"api":"$JS.{other}.API"}}"#)
+            }
+            _ => String::new(),
         };
         format!(r#"{{"name":"{kind}-{of_name}"{external}{more}}}"#)
     }
@@ -271,15 +279,19 @@ fn clusters(rng: &mut Rng) -> Vec<Cluster> {
     (1..=count).map(cluster).collect()
 }
 
+/// Returns the network between two clusters.
+pub(crate) fn distance(rng: &mut Rng) -> LinkSpec {
+    let latency = rng.span(Span::millis(1), Span::millis(80));
+    LinkSpec { jitter: Span::millis(rng.below(5)), ..LinkSpec::latency(latency) }
+}
+
 /// Returns the links: a hub with leaves, or a chain.
 fn links(rng: &mut Rng, clusters: &[Cluster]) -> (&'static str, Vec<ClusterLink>) {
     let chain = rng.below(2) == 0;
     let mut links = Vec::new();
     for (n, leaf) in clusters.iter().enumerate().skip(1) {
         let hub = &clusters[if chain { n - 1 } else { 0 }];
-        let latency = rng.span(Span::millis(1), Span::millis(80));
-        let link = LinkSpec { jitter: Span::millis(rng.below(5)), ..LinkSpec::latency(latency) };
-        links.push(ClusterLink { link, ..ClusterLink::leaf(&leaf.name, &hub.name) });
+        links.push(ClusterLink { link: distance(rng), ..ClusterLink::leaf(&leaf.name, &hub.name) });
     }
     (if chain { "chain" } else { "hub" }, links)
 }

@@ -37,11 +37,11 @@ pub(crate) fn would_forget(world: &World, process: ProcId) -> u64 {
 /// only confirmed included: they may count as confirmed elsewhere.
 fn others_have_all(world: &World, process: ProcId, group: &str, raft: &GroupRaft) -> bool {
     let (last, term) = (raft.last_index(), raft.last_term());
-    let cluster = world.cluster_of(process);
+    let jetstream = world.jetstream_of(process);
     let has = |(other, _, server): &(ProcId, _, &Server)| {
         let mut groups = server.groups().filter(|(name, _)| *name == group);
         *other != process
-            && world.cluster_of(*other) == cluster
+            && world.jetstream_of(*other) == jetstream
             && raft.is_member(other.0)
             && groups.any(|(_, other)| {
                 other.entry(last).is_some_and(|entry| entry.term == term)

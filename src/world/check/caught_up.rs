@@ -34,9 +34,10 @@ pub fn sourcings_have_caught_up(world: &World) -> Result<(), Violation> {
 /// Returns whether a consumer of the origin has a leader and delivers to the subject of a mirror or source.
 fn has_consumer(world: &World, view: &SourcingView<'_>) -> bool {
     let Phase::Following { deliver, .. } = view.sourcing.phase() else { return false };
+    let jetstream = world.origin_jetstream(view.cluster, view.sourcing.source());
     world
         .servers()
-        .filter(|(id, ..)| world.cluster_of(*id) == view.origin_cluster)
+        .filter(|(id, ..)| Some(world.jetstream_of(*id)) == jetstream)
         .filter_map(|(_, _, server)| server.stream(&view.sourcing.source().name))
         .flat_map(|origin| origin.consumers.values())
         .any(|hosted| hosted.leading && hosted.delivers_to(deliver))

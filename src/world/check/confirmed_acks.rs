@@ -14,7 +14,7 @@ use crate::nats::{Message, Subject};
 use crate::server::{self, ConsumerNote, Frame};
 use crate::world::{EventKind, Note, World};
 
-/// A consumer: its cluster, stream and name.
+/// A consumer: its JetStream, stream and name.
 type Consumer = (usize, Arc<str>, Arc<str>);
 
 /// Watches the trace of one world and remembers the confirmed acknowledgements. For a world that remembers
@@ -36,10 +36,10 @@ impl ConfirmedAcks {
         let trace = world.sim().trace();
         let from = std::mem::replace(&mut self.next, trace.len());
         for event in trace.since(EventId(from)) {
-            let cluster = world.cluster_of(event.place).unwrap_or(0);
+            let jetstream = world.jetstream_of(event.place);
             match &event.kind {
                 EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
-                    self.asked(event.place, cluster, message);
+                    self.asked(event.place, jetstream, message);
                 }
                 EventKind::Arrived { sent, .. } => {
                     if let Some(EventKind::Sent { frame, .. }) = trace.get(*sent).map(|e| &e.kind)
@@ -55,7 +55,7 @@ impl ConfirmedAcks {
                     consumer,
                     what,
                 })) => {
-                    self.happened((cluster, Arc::clone(stream), Arc::clone(consumer)), what)?;
+                    self.happened((jetstream, Arc::clone(stream), Arc::clone(consumer)), what)?;
                 }
                 _ => {}
             }
@@ -68,14 +68,14 @@ impl ConfirmedAcks {
         self.settled.values().map(BTreeSet::len).sum()
     }
 
-    fn asked(&mut self, client: ProcId, cluster: usize, message: &Message) {
+    fn asked(&mut self, client: ProcId, jetstream: usize, message: &Message) {
         let settles = matches!(&*message.payload, b"" | b"+ACK" | b"+OK")
             || message.payload.starts_with(b"+TERM");
         let (Some(reply), true) = (&message.reply, settles) else { return };
         let tokens: Vec<&str> = message.subject.split('.').collect();
         let ["$JS", "ACK", stream, consumer, _, seq, ..] = *tokens.as_slice() else { return };
         let Ok(seq) = seq.parse() else { return };
-        let consumer = (cluster, stream.into(), consumer.into());
+        let consumer = (jetstream, stream.into(), consumer.into());
         self.asked.insert((client, Arc::clone(reply)), (consumer, seq));
     }
 

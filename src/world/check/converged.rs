@@ -29,9 +29,9 @@ struct MemberState {
 pub fn has_converged(world: &World) -> Result<(), Violation> {
     let mut groups: BTreeMap<(usize, &str), Vec<MemberState>> = BTreeMap::new();
     for (server, state, node) in world.servers() {
-        let cluster = world.cluster_of(server).unwrap_or(0);
+        let jetstream = world.jetstream_of(server);
         for (group, raft) in node.groups() {
-            groups.entry((cluster, group)).or_default().push(MemberState {
+            groups.entry((jetstream, group)).or_default().push(MemberState {
                 server,
                 is_up: state == ProcState::Up,
                 leads: raft.is_established(),

@@ -27,24 +27,24 @@ impl Leaders {
             if let EventKind::Note(Note::Server(server::Note::Elected { group, term })) =
                 &event.kind
             {
-                let cluster = world.cluster_of(event.place).unwrap_or(0);
-                self.led(cluster, group, *term, event.place)?;
+                let jetstream = world.jetstream_of(event.place);
+                self.led(jetstream, group, *term, event.place)?;
             }
         }
         Ok(())
     }
 
-    /// Records that a server leads a group of a cluster in a term; an error if another one did. The same
+    /// Records that a server leads a group of a JetStream in a term; an error if another one did. The same
     /// server may not be elected twice in a term either, when it went down in between, but Raft rules that
     /// out by itself: a candidate begins a new term.
     fn led(
         &mut self,
-        cluster: usize,
+        jetstream: usize,
         group: &Arc<str>,
         term: u64,
         server: ProcId,
     ) -> Result<(), Violation> {
-        let first = *self.elected.entry((cluster, Arc::clone(group), term)).or_insert(server);
+        let first = *self.elected.entry((jetstream, Arc::clone(group), term)).or_insert(server);
         if first == server {
             return Ok(());
         }

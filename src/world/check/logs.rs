@@ -19,9 +19,9 @@ type Seen<E> = (u64, u64, E);
 pub fn logs_match(world: &World) -> Result<(), Violation> {
     let mut groups: BTreeMap<(usize, &str), Vec<(ProcId, &GroupRaft)>> = BTreeMap::new();
     for (server, _, node) in world.servers() {
-        let cluster = world.cluster_of(server).unwrap_or(0);
+        let jetstream = world.jetstream_of(server);
         for (group, raft) in node.groups() {
-            groups.entry((cluster, group)).or_default().push((server, raft));
+            groups.entry((jetstream, group)).or_default().push((server, raft));
         }
     }
     for ((_, group), members) in groups {

@@ -83,8 +83,8 @@ pub(super) fn origin_of<'a, 'b>(
     cluster: usize,
     source: &StreamSource,
 ) -> Option<&'a Replica<'b>> {
-    let cluster = world.origin_cluster(cluster, source)?;
-    let is_it = |view: &&StreamView<'_>| view.cluster == cluster && **view.name == *source.name;
+    let jetstream = world.origin_jetstream(cluster, source)?;
+    let is_it = |view: &&StreamView<'_>| view.jetstream == jetstream && **view.name == *source.name;
     let replicas = &streams.iter().find(is_it)?.replicas;
     replicas.iter().max_by_key(|replica| replica.stream.store().last_seq())
 }

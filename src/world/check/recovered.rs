@@ -11,7 +11,7 @@ use crate::kernel::ProcState;
 use crate::server::GroupRaft;
 use crate::world::World;
 
-/// Checks that every server runs, and that every cluster, stream and consumer has a leader. Replicas need
+/// Checks that every server runs, and that every meta group, stream and consumer has a leader. Replicas need
 /// not have caught up; [`super::has_converged`] checks that.
 ///
 /// # Errors
@@ -24,7 +24,8 @@ pub fn has_recovered(world: &World) -> Result<(), Violation> {
         return wrong(world.name(id), "it does not run");
     }
     for (at, cluster) in world.topology().clusters.iter().enumerate() {
-        let here = world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(at));
+        let jetstream = world.topology().jetstream_of(at);
+        let here = world.servers().filter(|(id, ..)| world.jetstream_of(*id) == jetstream);
         let mut metas = here.map(|(.., server)| server.meta());
         if !metas.any(|meta| meta.is_none_or(GroupRaft::is_established)) {
             return wrong(&cluster.name, "it has no meta leader");

@@ -16,7 +16,7 @@ use crate::server::Frame;
 use crate::world::results::AckedMessage;
 use crate::world::{EventKind, Replica, World};
 
-/// A task: its cluster, stream and sequence.
+/// A task: its JetStream, stream and sequence.
 type Task = (usize, Arc<str>, u64);
 
 /// Watches the trace of one world and remembers which messages were answered. For a world that remembers
@@ -36,7 +36,7 @@ impl Tasks {
             if let EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } =
                 &event.kind
             {
-                self.sent(world.cluster_of(event.place).unwrap_or(0), message);
+                self.sent(world.jetstream_of(event.place), message);
             }
         }
     }
@@ -103,7 +103,8 @@ fn each(
         {
             continue;
         }
-        let here = |task: &&AckedMessage| task.cluster == view.cluster && task.stream == *view.name;
+        let here =
+            |task: &&AckedMessage| task.cluster == view.jetstream && task.stream == *view.name;
         for task in acknowledged.iter().filter(here) {
             for replica in &view.replicas {
                 if let Some(violation) = ask(task, replica) {

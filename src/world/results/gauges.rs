@@ -30,9 +30,9 @@ impl Gauges {
                 (source, own.stream.position(&source_id(source)).map_or(0, |position| position.seq))
             });
             for (source, seq) in mirrored.chain(sourced) {
-                let cluster = world.origin_cluster(view.cluster, source);
+                let jetstream = world.origin_jetstream(view.cluster, source);
                 let is_origin = |other: &&StreamView<'_>| {
-                    Some(other.cluster) == cluster && **other.name == *source.name
+                    Some(other.jetstream) == jetstream && **other.name == *source.name
                 };
                 let origin = streams.iter().find(is_origin).and_then(furthest);
                 gauges.true_lag += origin.map_or(0, |origin| lag(origin, source, seq));

@@ -17,7 +17,7 @@ const RECENT: u64 = 10_000;
 
 /// The number of a message, in the order of their first publishes.
 pub(super) type MessageId = u64;
-/// A stream: the index of its cluster in the topology, and its name.
+/// A stream: its JetStream (`World::jetstream_of`), and its name.
 pub(super) type StreamKey = (usize, Arc<str>);
 
 /// A place in the history of a world.
@@ -45,7 +45,7 @@ pub enum Outcome {
 /// A sequence of a stream under which a message was stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Placement {
-    /// The index of the stream's cluster in the topology, and the stream's name.
+    /// The stream's JetStream (`World::jetstream_of`), and the stream's name.
     pub stream: StreamKey,
     /// The sequence, with the time that the stream gave the message.
     pub id: StoredId,

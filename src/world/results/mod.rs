@@ -74,7 +74,7 @@ pub struct Entry<'a> {
 /// A message that a stream has stored more than once.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Duplicate {
-    /// The index of the stream's cluster in the topology.
+    /// The first cluster of the stream's JetStream: see `World::jetstream_of`.
     pub cluster: usize,
     /// The stream.
     pub stream: Arc<str>,

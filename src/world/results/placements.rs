@@ -46,7 +46,7 @@ impl Placements {
         Publication { message, at, .. }: &Publication,
     ) -> Option<MessageId> {
         let origin =
-            |source| Some((world.origin_cluster(cluster, source)?, source.name.as_str().into()));
+            |source| Some((world.origin_jetstream(cluster, source)?, source.name.as_str().into()));
         if let Some(mirror) = &config.mirror {
             return self.get(&origin(mirror)?, (seq, *at));
         }

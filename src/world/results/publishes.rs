@@ -111,8 +111,8 @@ impl Publishes {
         message: &Message,
         is_twin: bool,
     ) {
-        let cluster = world.cluster_of(client).unwrap_or(0);
-        let Some((stream, config)) = self.subjects.stream_for(cluster, &message.subject) else {
+        let jetstream = world.jetstream_of(client);
+        let Some((stream, config)) = self.subjects.stream_for(jetstream, &message.subject) else {
             return;
         };
         let Some(slot) = world.sim().slots().get(client.0 as usize) else { return };

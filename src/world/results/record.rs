@@ -90,11 +90,11 @@ impl Record {
     fn read_event(&mut self, world: &World, event: &Event) {
         let Self { messages, publishes, placements, .. } = self;
         let (place, moment) = (event.place, Moment::of(world));
-        let cluster = || world.cluster_of(place).unwrap_or(0);
+        let jetstream = || world.jetstream_of(place);
         match &event.kind {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
                 if message.subject.starts_with("$JS.ACK.") {
-                    return placements.read_ack(messages, (cluster(), message), moment);
+                    return placements.read_ack(messages, (jetstream(), message), moment);
                 }
                 let is_twin = event.cause.is_some_and(|cause| self.twins.contains(&cause));
                 self.twins.retain(|set| Some(*set) != event.cause);
@@ -103,7 +103,7 @@ impl Record {
             }
             EventKind::Sent { frame: Frame::Server(ServerOp::Msg { message, .. }), .. } => {
                 match message.reply {
-                    Some(_) => placements.read_delivery(messages, (cluster(), message), moment),
+                    Some(_) => placements.read_delivery(messages, (jetstream(), message), moment),
                     None => publishes.read_answer(event.id, message),
                 }
             }
@@ -129,7 +129,7 @@ impl Record {
     }
 
     fn read_note(&mut self, world: &World, server: ProcId, note: &server::Note) {
-        let key = |stream| (world.cluster_of(server).unwrap_or(0), Arc::clone(stream));
+        let key = |stream| (world.jetstream_of(server), Arc::clone(stream));
         if let server::Note::StreamCreated { stream }
         | server::Note::StreamRestored { stream, .. }
         | server::Note::StreamUpdated { stream }

@@ -15,7 +15,7 @@ use super::{Placement, Record, TrackedMessage};
 /// A message that a stream has acknowledged to its publisher, under a sequence of its own.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct AckedMessage {
-    /// The cluster of the stream.
+    /// The first cluster of the stream's JetStream: see [`World::jetstream_of`].
     pub cluster: usize,
     /// The stream that the ack names.
     pub stream: Arc<str>,
@@ -44,7 +44,7 @@ impl World {
             let is_it =
                 |place: &&Placement| place.stream.1 == promise.stream && place.id.0 == promise.seq;
             let placement = message.originals().find(is_it);
-            let publisher = || self.cluster_of(self.process(message.client.as_deref()?)?);
+            let publisher = || Some(self.jetstream_of(self.process(message.client.as_deref()?)?));
             Some(AckedMessage {
                 cluster: placement.map(|placement| placement.stream.0).or_else(publisher)?,
                 stream: Arc::clone(&promise.stream),
@@ -86,7 +86,7 @@ pub(super) fn missing(world: &World, record: &Record) -> (Vec<MessageId>, Vec<Me
     if !record.has_crashed && world.servers().all(|(server, ..)| is_reachable(world, server)) {
         return (lost, unreachable);
     }
-    let key = |view: &StreamView<'_>| (view.cluster, Arc::clone(view.name));
+    let key = |view: &StreamView<'_>| (view.jetstream, Arc::clone(view.name));
     let views = world.streams();
     let streams: BTreeMap<StreamKey, Holders<'_>> =
         views.iter().map(|view| (key(view), Holders::of(world, view))).collect();

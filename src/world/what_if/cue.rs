@@ -23,7 +23,7 @@ const CAUSES: usize = 200;
 pub(super) enum Landmark {
     /// An event of an app.
     App(ProcId, Discriminant<client::Note>),
-    /// An event of a stream in the cluster with this index.
+    /// An event of a stream in the JetStream with this index.
     Stream(usize, Arc<str>, StreamEvent),
 }
 
@@ -47,7 +47,7 @@ impl Landmark {
             EventKind::Note(Note::Client(note)) => Some(Self::App(event.place, discriminant(note))),
             EventKind::Note(Note::Server(note)) => {
                 let (stream, what) = stream_event(world.server(event.place)?, note)?;
-                Some(Self::Stream(world.cluster_of(event.place)?, Arc::clone(stream), what))
+                Some(Self::Stream(world.jetstream_of(event.place), Arc::clone(stream), what))
             }
             _ => None,
         }

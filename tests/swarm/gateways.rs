@@ -1,0 +1,109 @@
+//! Super-clusters under random faults: the streams, mirrors, sources, work queues and buckets of the swarm in
+//! two or three clusters with gateways, sometimes with a leaf, while streams move between the clusters.
+
+use windtunnel::kernel::{Rng, Span};
+use windtunnel::nats::api::{Placement, StreamConfig};
+use windtunnel::world::faults::{CUT, partition};
+use windtunnel::world::{Cluster, ClusterLink, Input, Topology};
+
+use crate::plan::{Plan, distance};
+use crate::recount;
+use crate::seeds::{run_all, seeds};
+use crate::storm::Storm;
+
+/// The number of seeds that the test command runs.
+const SEEDS: u64 = 20;
+
+/// The domain of the super-cluster.
+const DOMAIN: &str = "super";
+
+fn plan(seed: u64) -> Plan {
+    let mut rng = Rng::new(seed).fork("gateways");
+    let (joined, leaves) = (2 + rng.below(2) as usize, usize::from(rng.below(3) == 0));
+    let mut topology = Topology { seed, clusters: Vec::new(), ..Topology::single("c", &["n"]) };
+    for n in 0..joined + leaves {
+        let name = format!("c{}", n + 1);
+        let size = [1, 2, 3, 3, 3, 4][rng.below(6) as usize];
+        let servers = (1..=size).map(|server| format!("{name}n{server}")).collect();
+        let domain = Some(if n < joined { DOMAIN.to_owned() } else { name.clone() });
+        let links = match n < joined {
+            true => topology
+                .clusters
+                .iter()
+                .map(|other| ClusterLink::gateway(&name, &other.name))
+                .collect(),
+            false => vec![ClusterLink::leaf(
+                &name,
+                &topology.clusters[rng.below(joined as u64) as usize].name,
+            )],
+        };
+        topology
+            .links
+            .extend(links.into_iter().map(|link| ClusterLink { link: distance(&mut rng), ..link }));
+        let usual = Topology::single(&name, &[]).clusters.remove(0);
+        topology.clusters.push(Cluster { domain, servers, ..usual });
+    }
+    let shape = if leaves == 0 { "super-cluster" } else { "super-cluster with a leaf" };
+    Plan { act, ..Plan::with_streams(rng, topology, shape) }
+}
+
+/// Moves a stream, separates two clusters, or does what is done to any world.
+fn act(storm: &mut Storm) {
+    let link = storm.one_of(&storm.plan.topology.links.clone());
+    match storm.rng.below(16) {
+        0..=1 => move_stream(storm),
+        2 => storm.apply_input(CUT.between(link.from, link.to)),
+        3 => storm.apply_input(Input::Fault(partition(&[vec![link.from], vec![link.to]], true))),
+        _ => storm.act(),
+    }
+}
+
+/// Asks to move a stream of the super-cluster to one of its clusters, which may have too few servers.
+fn move_stream(storm: &mut Storm) {
+    let views = storm.cluster.world.streams();
+    let of_super = views.iter().filter(|view| view.jetstream == 0);
+    let configs: Vec<StreamConfig> =
+        of_super.filter_map(|view| Some(StreamConfig::clone(view.config()?))).collect();
+    let clusters =
+        storm.plan.topology.clusters.iter().filter(|one| one.domain.as_deref() == Some(DOMAIN));
+    let clusters: Vec<String> = clusters.map(|one| one.name.clone()).collect();
+    let (config, cluster) = (storm.one_of(&configs), storm.one_of(&clusters));
+    let client = format!("{}-a", storm.one_of(&clusters));
+    let config =
+        StreamConfig { placement: Some(Placement { cluster, ..Placement::default() }), ..config };
+    let body = serde_json::to_string(&config).unwrap();
+    storm.ask(&client, &format!("STREAM.UPDATE.{}", config.name), &body);
+}
+
+#[test]
+fn every_world_with_gateways_survives_its_faults() {
+    let seeds = seeds(0..SEEDS, &[]);
+    let begin = |seed| Storm::new(plan(seed));
+    let counts = run_all(&seeds, begin, |storm| {
+        let homes = |storm: &Storm| -> Vec<(usize, String)> {
+            let views = storm.cluster.world.streams();
+            views.iter().map(|view| (view.cluster, view.name.to_string())).collect()
+        };
+        let before = homes(storm);
+        storm.run()?;
+        recount::check(&storm.cluster.world, false);
+        let moved = homes(storm).iter().filter(|home| !before.contains(home)).count();
+        Ok((storm.acknowledged(), moved))
+    });
+    // Worlds in which nothing gets through, or nothing moves, would prove nothing.
+    let acknowledged: usize = counts.iter().map(|(acknowledged, _)| acknowledged).sum();
+    let moved: usize = counts.iter().map(|(_, moved)| moved).sum();
+    let count = seeds.len();
+    assert!(count == 1 || acknowledged > 20 * count, "only {acknowledged} acknowledged");
+    assert!(4 * moved >= count || count == 1, "only {moved} streams have moved");
+}
+
+#[test]
+fn every_world_with_gateways_recovers_from_anything() {
+    let begin = |seed| Storm::new(plan(seed));
+    run_all(&seeds(0..SEEDS / 2, &[]), begin, |storm| {
+        storm.run_unrestrained()?;
+        storm.cluster.world.run_idle(Span::secs(30));
+        Ok(recount::check(&storm.cluster.world, true))
+    });
+}
