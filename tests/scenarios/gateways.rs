@@ -190,7 +190,8 @@ fn a_leaf_of_one_cluster_reaches_the_whole_super_cluster() {
     let mut cluster = Cluster::start(topology).stream("S", r#""placement":{"cluster":"eu"}"#);
     cluster.client("shop").publish(2);
     let mirror = |name: &str, of: &str, domain: &str| {
-        json!({"name": name, "mirror": {"name": of, "external": {"api": format!("$JS.{domain}.API")}}}).to_string()
+        let origin = json!({"name": of, "external": {"api": format!("$JS.{domain}.API")}});
+        format!(r#"{{"name":"{name}","mirror":{origin}}}"#)
     };
     cluster.client("shop").create_stream(&mirror("DOWN", "S", "hub"));
     cluster.client("eu-app").create_stream(&mirror("UP", "DOWN", "edge"));

@@ -269,7 +269,7 @@ fn fold_route(op: &RouteOp, digest: &mut Digest) {
 }
 
 impl Frame {
-    /// Returns the operation between two clusters that it carries over a gateway, or over the route behind it.
+    /// Returns the operation between two clusters that it carries over a gateway or the route behind it.
     pub fn relayed(&self) -> Option<&Relayed> {
         match self {
             Self::Route(RouteOp::Relayed(relayed)) | Self::Gateway(GatewayOp::Relayed(relayed)) => {
