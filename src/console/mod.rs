@@ -26,6 +26,7 @@ mod history;
 mod line;
 mod new_app;
 mod parse;
+mod regions;
 mod reports;
 mod runnable;
 mod scripts;
@@ -60,5 +61,6 @@ pub use session::{Session, Submission};
 pub use usage::{UsageError, help};
 
 pub(crate) use format::capitalized;
+pub(crate) use regions::{console_for, is_running, replicas_for, shares_jetstream};
 pub(crate) use scripts::describe_failure;
 pub(crate) use world_facts::{domain, facts, origin};

@@ -74,7 +74,7 @@ pub(crate) fn ActionForm() -> impl IntoView {
                 dialog.show();
                 // On a small screen, the keyboard would cover the form.
                 if !screen.is_narrow() {
-                    focus(".form__row :is(input, select, textarea)");
+                    focus(".form__row :is(input, select, textarea), .form__foot button");
                 }
             }
             (false, true) => dialog.close(),
@@ -98,7 +98,7 @@ pub(crate) fn ActionForm() -> impl IntoView {
         }
     };
     view! {
-        <dialog class="form" node_ref=dialog aria-labelledby="form-title" data-testid="form" on:close=closed on:keydown=on_key>
+        <dialog class="form" node_ref=dialog aria-labelledby="form-title" aria-describedby=move || overlays.form.with(|form| form.as_ref().filter(|form| !form.note.is_empty()).map(|_| "form-note")) data-testid="form" on:close=closed on:keydown=on_key>
             {move || title.get().map(|title| contents(player, overlays, title))}
         </dialog>
     }
@@ -129,7 +129,7 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
     let tried = RwSignal::new(false);
     let form_state = FormState { form: overlays.form, tried, line, sent, answer, rejected };
     let form = overlays.form.get_untracked();
-    let fields = form.map(|form| form.fields).unwrap_or_default();
+    let (fields, note) = form.map(|form| (form.fields, form.note)).unwrap_or_default();
     let count = fields.len();
     let (mut first, mut more) = (Vec::new(), Vec::new());
     for (n, field) in fields.into_iter().enumerate().filter(|(_, field)| !field.is_fixed) {
@@ -177,6 +177,7 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
                 </button>
             </div>
             <div class="form__fields">
+                {(!note.is_empty()).then(|| view! { <p id="form-note" class="form__note">{note}</p> })}
                 {first}
                 {(!more.is_empty())
                     .then(|| {
@@ -330,8 +331,10 @@ fn control(form_state: FormState, n: usize, field: Field, id: String, label: &st
                 to.map(|to| form_state.set(n, to)).is_some()
             };
             let list = format!("{id}-list");
-            let option = |option| view! { <option value=option></option> };
-            let options = field.options.into_iter().map(option).collect_view();
+            let option = |option: String| view! { <option value=option></option> };
+            // They depend on the region.
+            let known = Memo::new(move |_| form_state.read(n, |field| field.options.clone()));
+            let options = move || known.get().into_iter().flatten().map(option).collect_view();
             let input = view! {
                 <input
                     type="text"

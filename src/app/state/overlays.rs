@@ -48,7 +48,7 @@ impl Overlays {
     pub(crate) fn start_action(self, player: PlayerHandle, action: MenuAction, entity: &Entity) {
         self.close_menu();
         match player.form(action, entity) {
-            Some(form) if form.has_open_fields() => self.form.set(Some(form)),
+            Some(form) if form.is_shown() => self.form.set(Some(form)),
             Some(form) => player.run_line(&form.line()),
             None => {}
         }

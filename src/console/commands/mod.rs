@@ -177,7 +177,8 @@ pub static NATS: Command = Command {
         &[
             "Each command is run by the client 'cli', which sends NATS messages. You can watch them.",
             "You can leave out the word 'nats'. To let another client run a command, type",
-            "'checkout> nats pub …' or add '--as checkout'.",
+            "'checkout> nats pub …' or add '--as checkout'. 'cli-eu-west> nats …' runs it through a",
+            "connection in the region eu-west.",
         ],
     )
 };

@@ -130,11 +130,19 @@ const EDIT: Command = Command {
             FORCE,
             Flag::new("dry-run", Kind::Switch, "Show what would change, change nothing"),
             Flag::new("no-mirror", Kind::Switch, "Stop mirroring"),
+            Flag::new("no-source", Kind::Switch, "Remove its sources"),
             Flag::new("no-transform", Kind::Switch, "Stop rewriting subjects"),
             Flag::new("no-republish", Kind::Switch, "Stop publishing again"),
         ],
     ],
-    ..Command::new("edit", "Change a stream's configuration", &[])
+    ..Command::new(
+        "edit",
+        "Change a stream's configuration",
+        &[
+            "--source replaces all sources. The real CLI has no --no-source: there, remove them from the",
+            "configuration with --interactive or --config. The request to the server is the same.",
+        ],
+    )
 };
 
 const LS: Command = Command {

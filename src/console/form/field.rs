@@ -27,6 +27,8 @@ pub struct Field {
     pub is_fixed: bool,
     /// True if it is shown at once, false if only on request.
     pub is_first: bool,
+    /// True if it can only have one of its options, whatever its kind.
+    pub(super) is_choice: bool,
     /// The setting that the thing has now. Only another value is written.
     pub(super) before: Option<String>,
     pub(super) place: FieldKind,
@@ -41,6 +43,8 @@ pub(super) enum FieldKind {
     Flag,
     /// A part of the value of a flag of this name and kind.
     Part { flag: &'static str, of: Kind },
+    /// The region: it is not written, but selects a variant of the form.
+    Region,
 }
 
 /// The way in which a field is drawn.
@@ -88,13 +92,8 @@ impl Field {
     pub(super) fn other(place: FieldKind, flag: Flag) -> Self {
         let value = if flag.kind == Kind::Toggle { flag.default.to_owned() } else { String::new() };
         let (offered, options, before) = (String::new(), Vec::new(), None);
-        Self { flag, value, offered, options, is_fixed: false, is_first: false, before, place }
-    }
-
-    /// Creates a flag with a fixed value.
-    pub(super) fn fixed(flag: Flag, value: &str) -> Self {
-        let value = value.to_owned();
-        Self { value, is_fixed: true, is_first: true, ..Self::other(FieldKind::Flag, flag) }
+        let (is_fixed, is_first, is_choice) = (false, false, false);
+        Self { flag, value, offered, options, is_fixed, is_first, is_choice, before, place }
     }
 
     /// Adds the known values. `args` are the arguments of the line.
@@ -139,7 +138,7 @@ impl Field {
     /// Returns the name of the flag that it belongs to.
     pub(super) const fn flag_name(&self) -> Option<&'static str> {
         match self.place {
-            FieldKind::Argument { .. } => None,
+            FieldKind::Argument { .. } | FieldKind::Region => None,
             FieldKind::Flag => Some(self.flag.name),
             FieldKind::Part { flag, .. } => Some(flag),
         }
@@ -157,6 +156,7 @@ impl Field {
         match self.place {
             FieldKind::Part { of: Kind::Origin, flag } => capitalized(&format!("{flag} {name}")),
             FieldKind::Part { .. } => name.to_owned(),
+            FieldKind::Region => "In which region?".to_owned(),
             _ => {
                 let words = name.split('-').map(|word| match word {
                     "ttl" => "TTL",
@@ -172,6 +172,7 @@ impl Field {
     /// Returns the way in which it is drawn.
     pub fn control(&self) -> Control {
         match self.flag.kind {
+            _ if self.is_choice => Control::Choice,
             Kind::Switch | Kind::Toggle => Control::Switch,
             Kind::OneOf(_) => Control::Choice,
             // An argument may name something new.
@@ -196,6 +197,8 @@ impl Field {
     pub fn is_required(&self) -> bool {
         match self.place {
             FieldKind::Argument { required } => required,
+            FieldKind::Region => true,
+            FieldKind::Flag if self.is_choice => true,
             FieldKind::Part { of, .. } => {
                 of == Kind::Origin && self.is_first && self.flag.name == "stream"
             }

@@ -6,6 +6,7 @@
 
 mod field;
 mod parts;
+mod region;
 mod rejection;
 mod steps;
 
@@ -42,14 +43,22 @@ const FOR_TYPING: &[&str] = &[
 ];
 
 /// A form for a command.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Form {
     /// Its title, which is also the name of the action.
     pub title: String,
     /// Its fields, fixed ones included.
     pub fields: Vec<Field>,
+    /// The text above its fields, if it needs one.
+    pub note: String,
+    /// The client that runs it, if that is not the console's own.
+    pub client: Option<String>,
     /// The path of the command, with `nats` in front if the real CLI has it.
     path: Vec<&'static str>,
+    /// The existing streams that it can add its source to, with their sources.
+    targets: Vec<(String, Vec<String>)>,
+    /// Its variants, if it asks for a region.
+    regions: Vec<Self>,
 }
 
 impl Form {
@@ -91,9 +100,9 @@ impl Form {
         if path.get(1).is_some_and(|name| NATS.sub(name).is_some_and(|command| command.own)) {
             path.remove(0);
         }
-        let mut form = Self { title, fields, path };
+        let mut form = Self { title, fields, path, ..Self::default() };
         // The other settings that a thing has already would be shown as if they had their defaults.
-        if form.has_open_fields() && !form.fields.iter().any(|field| field.before.is_some()) {
+        if form.has_open_fields() && form.path.last() != Some(&"edit") {
             form.add_others(command);
         }
         let is_new = form.path.last() == Some(&"add");
@@ -133,6 +142,11 @@ impl Form {
         self.fields.iter().any(|field| !field.is_fixed && field.is_first)
     }
 
+    /// Returns whether it is shown before it runs: there is something to fill in, or to read.
+    pub fn is_shown(&self) -> bool {
+        self.has_open_fields() || !self.note.is_empty()
+    }
+
     fn arguments(&self) -> impl Iterator<Item = &Field> {
         self.fields.iter().filter(|field| field.is_argument())
     }
@@ -152,6 +166,9 @@ impl Form {
     pub fn set(&mut self, n: usize, to: String) {
         let subjects = |name: &str| format!("{}.>", name.to_lowercase());
         let Some(field) = self.fields.get_mut(n) else { return };
+        if field.place == FieldKind::Region {
+            return self.choose_region(&to);
+        }
         let before = subjects(&std::mem::replace(&mut field.value, to));
         if field.names_asset() {
             let now = subjects(&field.value);
@@ -163,28 +180,54 @@ impl Form {
         }
     }
 
-    /// Sets a flag that is not a field. Returns the form unchanged if it has a field for it.
-    #[must_use]
-    pub fn with(mut self, flag: &'static str, value: &str) -> Self {
-        let given = |field: &Field| field.flag_name() == Some(flag) && field.is_first;
-        if !self.fields.iter().any(given)
-            && let Some(known) = NATS.flags().find(|known| known.name == flag)
-        {
-            self.fields.retain(|field| field.flag_name() != Some(flag));
-            self.fields.push(Field::fixed(*known, value));
+    /// Makes the field of a flag a choice between these values.
+    pub fn limit(&mut self, flag: &str, values: &[String]) {
+        for field in self.fields.iter_mut().filter(|field| field.flag_name() == Some(flag)) {
+            (field.is_choice, field.options) = (true, values.to_vec());
         }
-        self
+    }
+
+    /// Lets the form that creates a stream with a source name one of these streams instead. They are given with
+    /// their sources, as the console reads them; the line then adds the source to those.
+    pub fn or_add_to(&mut self, targets: Vec<(String, Vec<String>)>) {
+        if let Some(field) = self.fields.iter_mut().find(|field| field.names_asset()) {
+            field.options = targets.iter().map(|(name, _)| name.clone()).collect();
+        }
+        self.targets = targets;
     }
 
     /// Returns the line that does what the form says.
     pub fn line(&self) -> String {
+        let command = self.addition().unwrap_or_else(|| self.command());
+        let is_for_app = |field: &Field| field.flag.name == "as" && !field.value.is_empty();
+        match &self.client {
+            Some(client) if !self.fields.iter().any(is_for_app) => format!("{client}> {command}"),
+            _ => command,
+        }
+    }
+
+    /// Returns the command that adds the source to an existing stream, if the form names one.
+    fn addition(&self) -> Option<String> {
+        let name = &self.arguments().next()?.value;
+        let (_, sources) = self.targets.iter().find(|(target, _)| target == name)?;
+        let mut line = LineBuilder("nats stream edit".to_owned());
+        line.add(name);
+        sources.iter().for_each(|source| parts::add(&mut line, "source", source));
+        for flag in ["source", "as"] {
+            parts::write(&self.fields, flag, &mut line);
+        }
+        line.add("--force");
+        Some(line.0)
+    }
+
+    fn command(&self) -> String {
         let is_given = |field: &Field| field.is_argument() && !field.can_be_left_out();
         let given = self.fields.iter().rposition(is_given);
         let (mut args, mut flags) = (LineBuilder(String::new()), LineBuilder(String::new()));
         let mut dashes = "";
         for (n, field) in self.fields.iter().enumerate() {
             match field.flag_name() {
-                None if Some(n) > given => {}
+                None if Some(n) > given || !field.is_argument() => {}
                 None => {
                     args.add(&field.value);
                     if field.value.len() > 1 && field.value.starts_with('-') {

@@ -171,6 +171,9 @@ fn origins(config: &mut StreamConfig, line: &Invocation) -> Result<(), String> {
     if let Some(text) = line.text("mirror") {
         config.mirror = Some(origin(text)?);
     }
+    if line.on("no-source") {
+        config.sources.clear();
+    }
     if line.has_flag("source") {
         config.sources =
             line.all("source").iter().map(|text| origin(text)).collect::<Result<_, _>>()?;

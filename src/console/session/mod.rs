@@ -30,7 +30,7 @@ use super::parse::{Parsed, parse};
 use super::scripts::{self, Invocation, Stop, Verb};
 use super::usage::{UsageError, help};
 use super::world_facts;
-use super::{reports, servers, template, topology};
+use super::{regions, reports, servers, template, topology};
 
 /// The default time that the real CLI waits for an answer. The client is given only a different one.
 const TIMEOUT: Span = Span::secs(5);
@@ -131,17 +131,17 @@ impl Session {
     pub fn submit(&mut self, line: &str, world: &World) -> Result<Submission, UsageError> {
         let parsed = parse(line)?;
         let nothing = Submission { entry: None, inputs: Vec::new() };
-        let (what, client, input) = match parsed {
+        let (what, client, inputs) = match parsed {
             Parsed::Nothing => return Ok(nothing),
             Parsed::Help(path) => {
                 let lines = help(&path).into_iter().map(Line::plain).collect();
-                (fixed(lines, true), self.client.clone(), None)
+                (fixed(lines, true), self.client.clone(), Vec::new())
             }
             Parsed::Run(invocation) if invocation.verb == Verb::Until => {
                 // Not its arguments, because those have lost their quotes.
                 let condition = line.split_once("until").map_or("", |(_, condition)| condition);
                 self.awaited = Some(condition.trim().to_owned());
-                (fixed(Vec::new(), true), self.client.clone(), None)
+                (fixed(Vec::new(), true), self.client.clone(), Vec::new())
             }
             Parsed::Run(mut invocation) => {
                 if let Some(done) = topology::run(&invocation, world) {
@@ -159,6 +159,13 @@ impl Session {
                     ));
                 }
                 let client = invocation.client.clone().unwrap_or_else(|| self.client.clone());
+                // A region gets its console with the first line that sends something there.
+                let added = regions::missing_console(world, &client).map(Input::AddClient);
+                let grown = added.as_ref().and_then(|input| {
+                    let mut grown = world.clone();
+                    grown.try_apply_input(input).is_ok().then_some(grown)
+                });
+                let world = grown.as_ref().unwrap_or(world);
                 // A line typed at a console is that console's own, not one typed for an app.
                 let specs = &world.topology().clients;
                 let at_console =
@@ -167,10 +174,11 @@ impl Session {
                     invocation.client = None;
                 }
                 let (what, input) = self.begin(invocation, &client, line, world)?;
-                (what, client, input)
+                let added = added.filter(|_| input.is_some());
+                (what, client, added.into_iter().chain(input).collect())
             }
         };
-        Ok(self.push_entry(line, client, what, input.into_iter().collect(), world))
+        Ok(self.push_entry(line, client, what, inputs, world))
     }
 
     /// Adds a line to the entries.

@@ -90,7 +90,7 @@ impl Stream {
     }
 }
 
-const MSG_ID: &str = "Nats-Msg-Id";
+pub const MSG_ID: &str = "Nats-Msg-Id";
 
 #[cfg(test)]
 mod tests {

@@ -14,6 +14,7 @@ mod fast_batch;
 mod headers;
 mod leader;
 mod msg_get;
+mod promotion;
 mod publish;
 mod republish;
 mod restore;
@@ -43,10 +44,12 @@ use dedupe::Dedupe;
 use schedule::Schedules;
 
 pub use atomic_batch::Abandoned;
+pub use dedupe::MSG_ID;
 pub use direct::DirectReply;
 pub use expire::Expired;
 pub use fast_batch::{FastReplies, fast_batch_of, is_fast};
 pub use leader::Leader;
+pub use promotion::Promotion;
 pub use publish::{Arrival, PublishDecision};
 pub use store::ROLLUP;
 pub use update::{check_consumer_limits, check_update};
@@ -194,6 +197,7 @@ pub struct Stream {
     /// The transforms for subjects, and for those of republished messages.
     transform: Option<Arc<Transform>>,
     republish: Option<Arc<Transform>>,
+    promotion: Option<Arc<Promotion>>,
 }
 
 impl Stream {
@@ -210,6 +214,7 @@ impl Stream {
             positions: Arc::default(),
             transform: None,
             republish: None,
+            promotion: None,
         };
         stream.prepare();
         stream
@@ -254,6 +259,7 @@ impl Stream {
     /// Applies a new configuration, already checked with [`check_update`], and its limits. Returns the
     /// removed messages.
     pub fn reconfigure(&mut self, config: Arc<StreamConfig>) -> Removed {
+        self.note_promotion(&config);
         self.config = config;
         self.prepare();
         self.enforce_limits()

@@ -8,12 +8,14 @@ use serde_json::json;
 use crate::client::kv::Operation;
 use crate::client::{Behaviour, Unanswered};
 use crate::console::form::filled;
-use crate::console::{domain, example_subject, origin};
+use crate::console::{domain, example_subject, is_running, origin, replicas_for, shares_jetstream};
+use crate::nats::api::to_json_text;
 use crate::world::bucket::{BucketKind, Object, ObjectStore, Revision, SubjectKind};
 use crate::world::{StreamView, World};
 
 use super::add_app::{cluster_of, stream_of};
 use crate::view::base::entity::Entity;
+use crate::view::query::promotion::{is_same, origin_of};
 use crate::view::query::stream_content::{StoredMessage, get, newest};
 
 /// The longest text that a form takes over from a message, in bytes.
@@ -28,11 +30,19 @@ pub(crate) struct Selection<'a> {
     console_client: &'a str,
     /// Another thing that the action concerns.
     other: Option<&'a Entity>,
+    /// The cluster in which the action creates something.
+    target: usize,
 }
 
 impl<'a> Selection<'a> {
     pub(crate) fn new(world: &'a World, entity: &'a Entity, console_client: &'a str) -> Self {
-        Self { world, entity, console_client, other: None }
+        let target = cluster_of(world, entity).unwrap_or(0);
+        Self { world, entity, console_client, other: None, target }
+    }
+
+    /// Sets the cluster in which the action creates something, if that is not the thing's own.
+    pub(crate) const fn towards(self, target: usize) -> Self {
+        Self { target, ..self }
     }
 
     /// Adds another thing that the action concerns.
@@ -78,6 +88,12 @@ impl<'a> Selection<'a> {
         Some(match hole {
             "copy" => {
                 let stream = stream_of(self.entity)?;
+                // A bucket's keys contain its name, so the best name for its mirror is the same one.
+                if let Some(kind) = BucketKind::of_name(stream)
+                    && self.beside_target().all(|view| **view.name != *stream)
+                {
+                    return Some(kind.name().to_owned());
+                }
                 let plain = || format!("{stream}-COPY");
                 let copy = BucketKind::of_name(stream).map(|kind| format!("{}-copy", kind.name()));
                 self.free(&copy.unwrap_or_else(plain))
@@ -109,13 +125,24 @@ impl<'a> Selection<'a> {
             "tasks" => self.task_subject().map(|_| String::new())?,
             "text" => self.text().unwrap_or_else(|| "hello".to_owned()),
             "next" => next(&self.text()?),
-            "replicas" | "copies" => {
-                let at = if hole == "copies" { self.elsewhere() } else { self.place() };
-                let cluster = self.world.topology().clusters.get(at);
-                cluster.map_or(1, |cluster| cluster.servers.len().min(3)).to_string()
+            "history" => self.setting("max_msgs_per_subject")?,
+            "replicas" => replicas_for(self.world, self.target).to_string(),
+            "kept" => {
+                let servers = self.world.topology().clusters.get(self.target)?.servers.len();
+                servers.min(self.setting("num_replicas")?.parse().ok()?).to_string()
             }
+            "domain" if shares_jetstream(self.world, self.place(), self.target) => String::new(),
             "domain" => domain(self.world, self.place()),
-            "elsewhere" => domain(self.world, self.elsewhere()),
+            "placement" if self.peers(self.target).is_empty() => String::new(),
+            "placement" => self.world.topology().clusters.get(self.target)?.name.clone(),
+            "peers" => self.peers(self.place()).first().map(|_| String::new())?,
+            "aggregate" => match self.aggregate().filter(|view| view.cluster == self.target) {
+                Some(view) => view.name.to_string(),
+                None => self.free("ALL"),
+            },
+            // Copies from several regions are told apart by their subjects.
+            "prefix" if self.world.topology().clusters.len() == 1 => String::new(),
+            "prefix" => format!("{}.>", self.value("cluster")?),
             "other" => self.other_stream()?,
             "others" => self.other_stream().map(|_| String::new())?,
             _ => return None,
@@ -128,7 +155,8 @@ impl<'a> Selection<'a> {
         names.iter().find_map(|hole| self.value(hole))
     }
 
-    fn place(&self) -> usize {
+    /// Returns the cluster that the thing is in.
+    pub(crate) fn place(&self) -> usize {
         cluster_of(self.world, self.entity).unwrap_or(0)
     }
 
@@ -165,7 +193,9 @@ impl<'a> Selection<'a> {
             Entity::Stream { cluster, name } => {
                 self.captured(|view| view.cluster == *cluster && view.name == name)
             }
-            _ => self.captured(|view| view.cluster == self.place() && is_plain(view)),
+            _ => self
+                .captured(|view| view.cluster == self.target && is_plain(view))
+                .or_else(|| self.captured(is_plain)),
         }
     }
 
@@ -264,13 +294,62 @@ impl<'a> Selection<'a> {
         (1..).map(numbered).find(|name| !is_taken(name)).unwrap_or_default()
     }
 
-    /// Returns the cluster in which a copy is useful: that of the other thing, or one with another domain.
-    fn elsewhere(&self) -> usize {
+    /// Returns the cluster in which a copy is useful: that of the other thing, or another one that runs.
+    pub(crate) fn elsewhere(&self) -> usize {
         let mut clusters = 0..self.world.topology().clusters.len();
         let own = self.place();
-        let is_other = |at: &usize| domain(self.world, *at) != domain(self.world, own);
+        let is_other = |at: &usize| *at != own && is_running(self.world, *at);
         let other = self.other.and_then(|other| cluster_of(self.world, other));
         other.or_else(|| clusters.find(is_other)).unwrap_or(own)
+    }
+
+    /// Returns the other clusters of a cluster's super-cluster.
+    pub(crate) fn peers(&self, cluster: usize) -> Vec<usize> {
+        let clusters = 0..self.world.topology().clusters.len();
+        clusters.filter(|at| *at != cluster && shares_jetstream(self.world, cluster, *at)).collect()
+    }
+
+    /// Returns the streams among which the name of a new one must be unique.
+    fn beside_target(&self) -> impl Iterator<Item = StreamView<'a>> {
+        let streams = self.world.streams().into_iter();
+        streams.filter(|view| shares_jetstream(self.world, view.cluster, self.target))
+    }
+
+    /// Returns whether the selected stream can become a source of this one.
+    fn can_feed(&self, view: &StreamView<'_>) -> bool {
+        BucketKind::of_name(view.name).is_none()
+            && view.config().is_some_and(|config| config.mirror.is_none())
+            && (view.cluster, Some(&**view.name)) != (self.place(), stream_of(self.entity))
+    }
+
+    /// Returns the existing streams that can get the selected one as a source, with the sources they have.
+    pub(crate) fn targets(&self) -> Vec<(String, Vec<String>)> {
+        let with_sources = |view: StreamView<'_>| {
+            let sources = view.config()?.sources.iter().map(to_json_text).collect();
+            Some((view.name.to_string(), sources))
+        };
+        self.beside_target().filter(|view| self.can_feed(view)).filter_map(with_sources).collect()
+    }
+
+    /// Returns a stream that collects others, but not yet the selected one, and that this one does not copy.
+    pub(crate) fn aggregate(&self) -> Option<StreamView<'a>> {
+        let streams = self.world.streams();
+        let own = self.world.stream(self.place(), stream_of(self.entity)?)?;
+        let copies = |to: &StreamView<'_>, from: &StreamView<'_>| {
+            let mut all =
+                to.config().into_iter().flat_map(|it| it.mirror.iter().chain(&it.sources));
+            all.any(|source| {
+                origin_of(self.world, &streams, to.cluster, source)
+                    .is_some_and(|it| is_same(it, from))
+            })
+        };
+        let collects = |view: &StreamView<'_>| {
+            view.config().is_some_and(|it| it.subjects.is_empty() && !it.sources.is_empty())
+        };
+        let fits = |view: &&StreamView<'a>| {
+            self.can_feed(view) && collects(view) && !copies(view, &own) && !copies(&own, view)
+        };
+        streams.iter().find(fits).cloned()
     }
 
     /// Returns the other stream, or the first one that could be meant.
@@ -287,16 +366,6 @@ impl<'a> Selection<'a> {
         };
         let plain = self.world.streams().into_iter().find(is_other)?;
         Some(origin(self.world, plain.cluster, plain.name))
-    }
-
-    /// Returns the domain to name in a line, if the console's client is in another one.
-    pub(crate) fn far_domain(&self) -> Option<String> {
-        let console_client = self
-            .world
-            .process(self.console_client)
-            .and_then(|process| self.world.cluster_of(process));
-        let (own, far) = (domain(self.world, console_client?), domain(self.world, self.place()));
-        (own != far && !far.is_empty()).then_some(far)
     }
 }
 

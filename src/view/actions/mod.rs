@@ -2,6 +2,7 @@
 
 pub(crate) mod add_app;
 pub mod add_menu;
+pub(crate) mod advice;
 pub(crate) mod arguments;
 pub(crate) mod buttons;
 pub mod cut;

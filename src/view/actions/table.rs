@@ -3,10 +3,12 @@
 //! A value after a question mark is a field of a form; an action without one runs at once. What the holes
 //! mean is in `arguments`; the fields' names, helps and checks are those of the console's commands.
 
-use crate::console::{Form, facts};
+use crate::console::{Form, console_for, facts};
 use crate::world::World;
 use crate::world::bucket::{BucketKind, SubjectKind};
 
+use super::add_app::cluster_of;
+use super::advice::{Step, advice};
 use super::arguments::Selection;
 use crate::view::base::entity::Entity;
 
@@ -57,11 +59,21 @@ const fn action(on: AppliesTo, label: &'static str, line: &'static str) -> MenuA
 
 /// The fields of a new mirror.
 const MIRROR: &str = "stream add ?{copy} --mirror.stream={stream} --mirror.domain={domain} \
-    --mirror.filter=? --mirror.transform=? --js-domain=?{elsewhere} --replicas=?{copies} --defaults";
+    --mirror.filter=? --mirror.transform=? --cluster={placement} --replicas=?{replicas} --defaults";
 
-/// The fields of a new stream with this one as its source.
-const SOURCE: &str = "stream add ?{copy} --source.stream={stream} --source.domain={domain} \
-    --source.filter=? --source.transform=? --js-domain=?{elsewhere} --replicas=?{copies} --defaults";
+/// The fields of a new mirror of a bucket.
+const MIRROR_BUCKET: &str = "kv add ?{copy} --mirror={bucket} --mirror-domain={domain} \
+    --cluster={placement} --history=?{history} --replicas=?{replicas}";
+
+/// The fields that move a stream within a super-cluster.
+const MOVE: &str = "stream edit {stream} --cluster={placement} --replicas=?{kept} --force";
+
+/// The fields of a stream, new or not, that gets this one as a source.
+const SOURCE: &str = "stream add ?{aggregate} --source.stream={stream} --source.domain={domain} \
+    --source.filter=? --source.transform=?{prefix} --cluster={placement} --replicas=?{replicas} \
+    --defaults";
+const SOURCE_NOTE: &str = "Name a new stream, or one that exists. That one gets one more source, and keeps its \
+    other settings.";
 
 /// All actions, the most usual ones of a kind first.
 pub const ACTIONS: &[MenuAction] = &[
@@ -69,23 +81,23 @@ pub const ACTIONS: &[MenuAction] = &[
         AppliesTo::Cluster,
         "Create stream",
         "stream add ?{new:EVENTS} --subjects=?{new:events}.> --retention=? --max-msgs=? --max-age=? \
-         --storage=? --replicas=?{replicas} --defaults",
+         --storage=? --cluster={placement} --replicas=?{replicas} --defaults",
     ),
     action(
         AppliesTo::Cluster,
         "Create work queue",
         "stream add ?{new:TASKS} --subjects=?{new:tasks}.> --retention=work --storage=? \
-         --replicas=?{replicas} --defaults",
+         --cluster={placement} --replicas=?{replicas} --defaults",
     ),
     action(
         AppliesTo::Cluster,
         "Create bucket",
-        "kv add ?{new:settings} --history=?5 --ttl=? --replicas=?{replicas} --storage=?",
+        "kv add ?{new:settings} --history=?5 --ttl=? --cluster={placement} --replicas=?{replicas} --storage=?",
     ),
     action(
         AppliesTo::Cluster,
         "Create object store",
-        "object add ?{new:files} --ttl=? --max-bucket-size=? --replicas=?{replicas}",
+        "object add ?{new:files} --ttl=? --max-bucket-size=? --cluster={placement} --replicas=?{replicas}",
     ),
     action(AppliesTo::Cluster, "Publish", PUBLISH),
     action(AppliesTo::Cluster, "Start with new clusters", "topology hub ?3,1,1"),
@@ -136,6 +148,7 @@ pub const ACTIONS: &[MenuAction] = &[
     ),
     action(AppliesTo::Stream, "Read messages", "stream view {stream}"),
     action(AppliesTo::Stream, "Add worker", "app add worker --stream={stream} --cluster={cluster}"),
+    action(AppliesTo::Stream, "Move to region…{peers}", MOVE),
     action(AppliesTo::Stream, "New leader", "stream cluster step-down {stream}"),
     action(AppliesTo::Stream, "Purge", "stream purge {stream} --subject=? --keep=? --force"),
     action(AppliesTo::Stream, "Delete stream", "stream rm {stream} --force"),
@@ -167,12 +180,8 @@ pub const ACTIONS: &[MenuAction] = &[
         "Edit",
         "kv edit {bucket} --history=?{=max_msgs_per_subject} --ttl=?{=max_age} --replicas=?{=num_replicas}",
     ),
-    action(
-        AppliesTo::Bucket,
-        "Mirror",
-        "kv add ?{copy} --mirror={bucket} --mirror-domain={domain} --js-domain=?{elsewhere} \
-         --replicas=?{copies}",
-    ),
+    action(AppliesTo::Bucket, "Mirror", MIRROR_BUCKET),
+    action(AppliesTo::Bucket, "Move to region…{peers}", MOVE),
     action(AppliesTo::Bucket, "Compact", "kv compact {bucket} --force"),
     action(AppliesTo::Bucket, "Delete bucket", "kv del {bucket} --force"),
     action(AppliesTo::Key, "Put", "kv put {bucket} {key} ?{next}"),
@@ -271,9 +280,12 @@ pub fn menu_actions(
     entity: &Entity,
     console_client: &str,
 ) -> Vec<(String, MenuAction)> {
-    let selected = Selection::new(world, entity, console_client);
+    let console = console_for(world, cluster_of(world, entity).unwrap_or(0), console_client);
+    let selected = Selection::new(world, entity, &console);
     let kinds = kinds(world, entity);
-    let mut menu_actions = Vec::new();
+    let steps = advice(world, entity).steps;
+    let mut menu_actions: Vec<_> =
+        steps.iter().filter_map(|step| Some((step.title()?, of_step(step)))).collect();
     for action in ACTIONS.iter().filter(|action| kinds.contains(&action.on)) {
         if let Some(label) = selected.filled(action.label) {
             menu_actions.push((label, *action));
@@ -290,21 +302,73 @@ pub fn form(
     other: Option<&Entity>,
     console_client: &str,
 ) -> Option<Form> {
-    let selected = Selection::new(world, entity, console_client).beside(other);
+    let steps = advice(world, entity).steps;
+    if let Some(step) = steps.iter().find(|step| of_step(step) == action) {
+        return Some(run_in(world, step.form(world)?, action.line, step.cluster, console_client));
+    }
+    let console = console_for(world, cluster_of(world, entity).unwrap_or(0), console_client);
+    let selected = Selection::new(world, entity, &console).beside(other);
     let label = selected.filled(action.label)?;
     let title = match selected.name() {
         Some(name) => format!("{label} · {name}"),
         None => label,
     };
-    let form = Form::new(title, action.line, &facts(world), |hole| selected.value(hole))?;
-    // Only requests to JetStream depend on the domain.
-    let group = action.line.split(' ').next().unwrap_or_default();
-    Some(match selected.far_domain() {
-        Some(domain) if ["stream", "consumer", "kv", "object"].contains(&group) => {
-            form.with("js-domain", &domain)
+    let facts = facts(world);
+    let form_in = |cluster: usize| {
+        let selected = selected.towards(cluster);
+        let mut form = Form::new(title.clone(), action.line, &facts, |hole| selected.value(hole))?;
+        if action.line == SOURCE {
+            form.or_add_to(selected.targets());
+            SOURCE_NOTE.clone_into(&mut form.note);
         }
-        _ => form,
-    })
+        Some(run_in(world, form, action.line, cluster, console_client))
+    };
+    let Some((regions, chosen)) = regions(world, action, &selected) else {
+        return form_in(selected.place());
+    };
+    let name = |cluster: usize| Some(world.topology().clusters.get(cluster)?.name.clone());
+    let variants = regions.into_iter().map(|cluster| name(cluster).zip(form_in(cluster)));
+    Form::in_regions(variants.collect::<Option<_>>()?, &name(chosen)?)
+}
+
+/// Returns a step of advice as an action.
+const fn of_step(step: &Step) -> MenuAction {
+    action(AppliesTo::Stream, step.label, step.line)
+}
+
+/// Returns whether a line sends messages through the console's connection.
+fn sends(line: &str) -> bool {
+    let group = line.split(' ').next().unwrap_or_default();
+    ["stream", "consumer", "kv", "object", "pub", "request", "answer"].contains(&group)
+}
+
+/// Lets a form run through a connection in a cluster.
+fn run_in(world: &World, mut form: Form, line: &str, cluster: usize, current: &str) -> Form {
+    let console = sends(line).then(|| console_for(world, cluster, current));
+    form.client = console.filter(|console| console != current);
+    form
+}
+
+/// Returns the clusters that the form of an action asks about, and the one that it offers first; nothing if
+/// there is no such question.
+fn regions(
+    world: &World,
+    action: MenuAction,
+    selected: &Selection<'_>,
+) -> Option<(Vec<usize>, usize)> {
+    let all: Vec<usize> = (0..world.topology().clusters.len()).collect();
+    let chosen = match action.line {
+        _ if all.len() == 1 => return None,
+        MOVE => {
+            let peers = selected.peers(selected.place());
+            return peers.first().copied().map(|first| (peers, first));
+        }
+        SOURCE => selected.aggregate().map_or_else(|| selected.elsewhere(), |view| view.cluster),
+        MIRROR | MIRROR_BUCKET => selected.elsewhere(),
+        line if action.on == AppliesTo::Cluster && sends(line) => selected.place(),
+        _ => return None,
+    };
+    Some((all, chosen))
 }
 
 /// Returns the form that copies one stream or bucket to the place of another thing: to a stream, as a further

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use serde_json::json;
 
 use crate::kernel::ProcState;
+use crate::view::actions::advice::advice;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, count, escaped, grouped, size};
 use crate::view::base::names::Names;
@@ -40,6 +41,8 @@ pub(super) fn inspect(
         }
         None => ("Messages", vec![messages(names, &view, best)]),
     };
+    let entity = Entity::Stream { cluster, name: Arc::clone(name) };
+    first.splice(..0, advice(names.world(), &entity).notes.into_iter().map(Section::Note));
     first.extend(super::origins::sections(names, &view));
     first.push(copies(names, &view));
     let tabs = vec![
@@ -51,7 +54,7 @@ pub(super) fn inspect(
         Tab { name: "API", sections: api(names, cluster, name) },
     ];
     Some(Inspection {
-        entity: Entity::Stream { cluster, name: Arc::clone(name) },
+        entity,
         kind: shown.map_or("stream", BucketKind::word),
         title: shown.map_or_else(|| name.to_string(), |kind| kind.name().to_owned()),
         place: match shown {

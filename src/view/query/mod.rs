@@ -6,5 +6,7 @@ pub mod calls;
 pub mod causes;
 pub mod files;
 pub mod flow;
+pub(crate) mod overlap;
 pub(crate) mod partition;
+pub(crate) mod promotion;
 pub mod stream_content;

@@ -97,7 +97,9 @@ fn every_action_works_with_the_values_its_form_has() {
         assert_eq!(open, label.ends_with("progress"), "{label}");
     }
     let tested = |action: &&MenuAction| {
-        action.on == AppliesTo::Received || action.label.starts_with("Resume")
+        action.on == AppliesTo::Received
+            || action.label.starts_with("Resume")
+            || action.line == MOVE
     };
     let all = ACTIONS.iter().filter(|action| !tested(action));
     let missing: Vec<&MenuAction> = all.filter(|action| !done.contains(action)).collect();
@@ -120,7 +122,7 @@ fn a_line_from_a_stream_copies_it() {
     let mut world = world(scenes::two_regions());
     let orders = stream("ORDERS");
     let mirror = copy(&world, &orders, &Entity::Cluster(1), TYPIST).unwrap().line();
-    let wanted = r#"nats stream add ORDERS-COPY --mirror '{"domain":"us-east","name":"ORDERS"}' --js-domain eu-west --replicas 3 --defaults"#;
+    let wanted = r#"cli-eu-west> nats stream add ORDERS-COPY --mirror '{"domain":"us-east","name":"ORDERS"}' --replicas 3 --defaults"#;
     assert_eq!(mirror, wanted);
     assert_eq!(run(&mut world, &mirror).0, State::Done);
     run(&mut world, "stream add ALL --subjects all --source FIRST --defaults");
@@ -216,12 +218,15 @@ fn actions_in_another_region_happen_there() {
     let server = Entity::Server(world.process("eu-west/n1").unwrap());
     for to in [Entity::Cluster(1), server.clone()] {
         let mirror = copy(&world, &orders, &to, TYPIST).unwrap().line();
-        assert!(mirror.ends_with("--js-domain eu-west --replicas 1 --defaults"), "{mirror}");
+        assert!(
+            mirror.starts_with("cli-eu-west>") && mirror.ends_with("--replicas 1 --defaults"),
+            "{mirror}"
+        );
         assert_eq!(run(&mut world.clone(), &mirror).0, State::Done);
     }
     run(&mut world, "kv add config --replicas 3");
     let mirror = copy(&world, &stream("KV_config"), &server, TYPIST).unwrap().line();
-    assert!(mirror.starts_with("nats kv add config-copy --mirror config"), "{mirror}");
+    assert!(mirror.starts_with("cli-eu-west> nats kv add config --mirror config"), "{mirror}");
     assert_eq!(run(&mut world, &mirror).0, State::Done);
     let details = line(&world, &server, "Show details");
     let (state, text) = run(&mut world, &details);

@@ -20,6 +20,7 @@ mod key_change;
 mod lost;
 mod nouns;
 mod server;
+mod stored_twice;
 #[cfg(test)]
 mod tests;
 mod unanswered;

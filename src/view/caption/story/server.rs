@@ -19,7 +19,7 @@ use super::election::{elects, stream_of};
 use super::nouns::noun;
 use super::unanswered::written;
 use super::words::Word;
-use super::{Context, Template, consumer, duplicate, template, unanswered, warning};
+use super::{Context, Template, consumer, duplicate, stored_twice, template, unanswered, warning};
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
     let me = Word::Me;
@@ -161,7 +161,10 @@ fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Tem
             }
         }
         None => {
-            if let Some(story) = duplicate::stored(cx, stream, &message.subject, seq) {
+            let twice = stored_twice::stored(cx, stream, &message.subject);
+            if let Some(story) =
+                twice.or_else(|| duplicate::stored(cx, stream, &message.subject, seq))
+            {
                 return Some(story);
             }
             let what = Word::The(&message.subject);

@@ -7,6 +7,7 @@ mod labels;
 mod lessons;
 mod long_run;
 mod outcomes;
+mod regions;
 mod reload;
 mod restore;
 mod sandbox;

@@ -1,0 +1,173 @@
+//! The way back from a promotion, one step at a time: fence the old origin, recover the messages that only it
+//! has, and replace it with a mirror, which can be promoted in turn.
+//!
+//! The real server's answers to these steps are recorded in `domain-fail-over-and-back`.
+
+use crate::console::{domain, replicas_for, shares_jetstream};
+use crate::nats::api::{StreamSource, to_json_text};
+use crate::nats::subject::overlaps;
+use crate::view::base::format::count;
+use crate::view::query::promotion::{Origin, Promoted};
+use crate::world::bucket::BucketKind;
+use crate::world::{StreamView, World};
+
+use super::promote::{fence, is_fenced};
+use super::step::{Advice, Step, named, region, subjects};
+
+const RECOVER: &str = "stream edit {stream} --source={sources} --force";
+const STOP: &str = "stream edit {stream} --no-source --source={sources} --force";
+const DELETE: &str = "stream rm {stream} --force";
+const MIRROR: &str = "stream add {origin} --mirror.stream={stream} --mirror.domain={domain} \
+    --replicas=?{replicas} --defaults";
+const MIRROR_BUCKET: &str = "kv add {origin} --mirror={bucket} --mirror-domain={domain} \
+    --history=?{history} --replicas=?{replicas}";
+
+/// Tells how far a promoted stream and its former origin are, and offers the next step.
+pub(super) fn advise(world: &World, pair: &Promoted<'_>, advice: &mut Advice) {
+    let new = named(world, &pair.stream);
+    // Only a renamed bucket is its own source.
+    let is_own =
+        |source: &StreamSource| source.external.is_none() && *source.name == **pair.stream.name;
+    if sources(pair).iter().any(is_own) {
+        let note =
+            format!("{new} has copied its keys to its own name, and no longer needs that source.");
+        advice.offer(stop(pair, is_own).says(note));
+    }
+    let (note, step) = match &pair.origin {
+        Origin::Old(origin) => {
+            let (next, step) = with_old_origin(world, pair, origin);
+            (format!("{new} has taken over from {}. {next}", named(world, origin)), step)
+        }
+        // There, it is a mirror like any other, or a move.
+        Origin::Gone if shares_jetstream(world, pair.stream.cluster, pair.origin_cluster) => return,
+        Origin::Gone => {
+            let home = region(world, pair.origin_cluster);
+            (format!("To fail back, mirror {new} to {home}."), mirror_back(world, pair))
+        }
+        Origin::Mirror(mirror) if is_fenced(&pair.stream) => {
+            (format!("{new} is fenced. Promote {} to take over.", named(world, mirror)), None)
+        }
+        Origin::Mirror(mirror) => {
+            let mirror = named(world, mirror);
+            let note =
+                format!("{mirror} mirrors {new}. To switch to it, fence first, then promote it.");
+            (note, pair.stream.leader().map(|_| fence(world, &pair.stream)))
+        }
+    };
+    advice.notes.push(note);
+    step.into_iter().for_each(|step| advice.offer(step));
+}
+
+/// Returns the next thing to do while the old origin exists, in words and as a step.
+fn with_old_origin(
+    world: &World,
+    pair: &Promoted<'_>,
+    origin: &StreamView<'_>,
+) -> (String, Option<Step>) {
+    let (new, old) = (named(world, &pair.stream), named(world, origin));
+    let missing = pair.missing();
+    let messages = count(missing, "message");
+    if origin.leader().is_none() {
+        let note = format!("The old origin is offline, with {messages} that the mirror never got.");
+        return (format!("{note} Fence it as soon as it is back."), None);
+    }
+    if competes(origin, &pair.stream) {
+        let note = match BucketKind::of_name(origin.name) {
+            Some(BucketKind::Bucket(_)) => "Both take puts, and neither sees those of the other.",
+            _ => "Both have the same subjects, so one publish can be stored twice.",
+        };
+        return (format!("{note} Fence the old origin."), Some(fence(world, origin)));
+    }
+    let is_copying = sources(pair).iter().any(|source| pair.is_origin(source));
+    match (is_copying, missing) {
+        (true, 0) => {
+            let note = format!(
+                "{new} no longer needs {old} as a source. If it kept it, the two would copy from each other \
+                 for ever once you fail back."
+            );
+            let step = stop(pair, |source| pair.is_origin(source)).says(note);
+            ("It has recovered the missing messages.".to_owned(), Some(step))
+        }
+        (true, _) => (format!("It is recovering {messages}."), None),
+        (false, 0) => {
+            let note = format!(
+                "{old} is deleted with its consumers. A stream can't become a mirror, so a new one has to \
+                 take its place."
+            );
+            let step = Step::on(origin, "Delete old {stream}", DELETE).says(note);
+            ("The old origin has nothing more to recover.".to_owned(), Some(step))
+        }
+        (false, _) => {
+            let step = recover(world, pair, origin).with("messages", &messages);
+            (
+                format!("The old origin is fenced, with {messages} that the mirror never got."),
+                Some(step),
+            )
+        }
+    }
+}
+
+/// Returns whether the old origin still takes what the promoted stream is for.
+fn competes(origin: &StreamView<'_>, new: &StreamView<'_>) -> bool {
+    let is_shared = |old: &String| subjects(new).iter().any(|own| overlaps(old, own));
+    // Buckets with different names have different subjects.
+    !is_fenced(origin)
+        && (BucketKind::of_name(origin.name).is_some() || subjects(origin).iter().any(is_shared))
+}
+
+fn sources<'a>(pair: &Promoted<'a>) -> &'a [StreamSource] {
+    pair.stream.config().map_or(&[], |config| &config.sources)
+}
+
+/// Returns sources as the value of a form's field.
+fn lines<'a>(sources: impl Iterator<Item = &'a StreamSource>) -> String {
+    sources.map(to_json_text).collect::<Vec<_>>().join("\n")
+}
+
+/// Returns the step that sources the old origin from the first sequence that the mirror lacked.
+fn recover(world: &World, pair: &Promoted<'_>, origin: &StreamView<'_>) -> Step {
+    let from = pair.seq.saturating_add(1);
+    let source = StreamSource { opt_start_seq: from, opt_start_time: None, ..pair.source.clone() };
+    let price = match BucketKind::of_name(origin.name) {
+        Some(_) => "An old value becomes the newest of its key, even if the key has changed since.",
+        None => {
+            "A publish that both streams stored will be there twice, unless it has a message ID."
+        }
+    };
+    let note = format!(
+        "{} sources {} from sequence {from} on. These messages come after the newer ones, with new \
+         sequence numbers. {price}",
+        named(world, &pair.stream),
+        named(world, origin),
+    );
+    let all = lines(sources(pair).iter().chain([&source]));
+    Step::on(&pair.stream, "Recover {messages}", RECOVER).with("sources", all).says(note)
+}
+
+/// Returns the step that removes sources of the promoted stream.
+fn stop(pair: &Promoted<'_>, is_done: impl Fn(&StreamSource) -> bool) -> Step {
+    let rest = lines(sources(pair).iter().filter(|source| !is_done(source)));
+    Step::on(&pair.stream, "Remove source", STOP).with("sources", rest)
+}
+
+/// Returns the step that creates a mirror of the promoted stream in the place of its former origin.
+fn mirror_back(world: &World, pair: &Promoted<'_>) -> Option<Step> {
+    let (stream, origin) = (&pair.stream, &pair.source.name);
+    let label = "Mirror back to {home}";
+    let mut step = match (BucketKind::of_name(stream.name), BucketKind::of_name(origin)) {
+        (Some(BucketKind::Bucket(own)), Some(BucketKind::Bucket(origin))) => {
+            let history = stream.config()?.max_msgs_per_subject;
+            let step = Step::on(stream, label, MIRROR_BUCKET).with("history", history);
+            step.with("bucket", own).with("origin", origin)
+        }
+        _ => Step::on(stream, label, MIRROR).with("origin", origin),
+    };
+    step.cluster = pair.origin_cluster;
+    let home = region(world, pair.origin_cluster);
+    let note = format!(
+        "{origin} in {home} starts again as a mirror, and copies all of {}.",
+        named(world, stream)
+    );
+    let step = step.with("home", home).with("domain", domain(world, stream.cluster));
+    Some(step.with("replicas", replicas_for(world, pair.origin_cluster)).says(note))
+}
