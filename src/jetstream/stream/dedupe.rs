@@ -90,6 +90,7 @@ impl Stream {
     }
 }
 
+/// The header with the ID by which a stream recognises a duplicate.
 pub const MSG_ID: &str = "Nats-Msg-Id";
 
 #[cfg(test)]

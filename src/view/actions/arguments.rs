@@ -143,7 +143,7 @@ impl<'a> Selection<'a> {
             // Copies from several regions are told apart by their subjects.
             "prefix" if self.world.topology().clusters.len() == 1 => String::new(),
             "prefix" => format!("{}.>", self.value("cluster")?),
-            "other" => self.other_stream()?,
+            "other" => self.seen_from_here(&self.other_stream()?).to_owned(),
             "others" => self.other_stream().map(|_| String::new())?,
             _ => return None,
         })
@@ -350,6 +350,13 @@ impl<'a> Selection<'a> {
             self.can_feed(view) && collects(view) && !copies(view, &own) && !copies(&own, view)
         };
         streams.iter().find(fits).cloned()
+    }
+
+    /// Returns the name of an origin without its domain, if that is the thing's own: a source that names its
+    /// own domain never gets an answer.
+    pub(crate) fn seen_from_here<'t>(&self, origin: &'t str) -> &'t str {
+        let own = format!("{}/", domain(self.world, self.place()));
+        origin.strip_prefix(&own).unwrap_or(origin)
     }
 
     /// Returns the other stream, or the first one that could be meant.

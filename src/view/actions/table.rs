@@ -313,7 +313,10 @@ pub fn form(
         Some(name) => format!("{label} · {name}"),
         None => label,
     };
-    let facts = facts(world);
+    let mut facts = facts(world);
+    for stream in &mut facts.streams {
+        stream.origin = selected.seen_from_here(&stream.origin).to_owned();
+    }
     let form_in = |cluster: usize| {
         let selected = selected.towards(cluster);
         let mut form = Form::new(title.clone(), action.line, &facts, |hole| selected.value(hole))?;

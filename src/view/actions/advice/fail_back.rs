@@ -44,7 +44,7 @@ pub(super) fn advise(world: &World, pair: &Promoted<'_>, advice: &mut Advice) {
             let home = region(world, pair.origin_cluster);
             (format!("To fail back, mirror {new} to {home}."), mirror_back(world, pair))
         }
-        Origin::Mirror(mirror) if is_fenced(&pair.stream) => {
+        Origin::Mirror(mirror) if is_fenced(world, &pair.stream) => {
             (format!("{new} is fenced. Promote {} to take over.", named(world, mirror)), None)
         }
         Origin::Mirror(mirror) => {
@@ -69,9 +69,14 @@ fn with_old_origin(
     let messages = count(missing, "message");
     if origin.leader().is_none() {
         let note = format!("The old origin is offline, with {messages} that the mirror never got.");
-        return (format!("{note} Fence it as soon as it is back."), None);
+        let next = if is_fenced(world, origin) {
+            "It is fenced."
+        } else {
+            "Fence it as soon as it is back."
+        };
+        return (format!("{note} {next}"), None);
     }
-    if competes(origin, &pair.stream) {
+    if competes(world, origin, &pair.stream) {
         let note = match BucketKind::of_name(origin.name) {
             Some(BucketKind::Bucket(_)) => "Both take puts, and neither sees those of the other.",
             _ => "Both have the same subjects, so one publish can be stored twice.",
@@ -108,10 +113,10 @@ fn with_old_origin(
 }
 
 /// Returns whether the old origin still takes what the promoted stream is for.
-fn competes(origin: &StreamView<'_>, new: &StreamView<'_>) -> bool {
+fn competes(world: &World, origin: &StreamView<'_>, new: &StreamView<'_>) -> bool {
     let is_shared = |old: &String| subjects(new).iter().any(|own| overlaps(old, own));
     // Buckets with different names have different subjects.
-    !is_fenced(origin)
+    !is_fenced(world, origin)
         && (BucketKind::of_name(origin.name).is_some() || subjects(origin).iter().any(is_shared))
 }
 

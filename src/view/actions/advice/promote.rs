@@ -1,8 +1,10 @@
 //! Promoting a mirror, and fencing the stream whose place it takes.
 
 use crate::console::shares_jetstream;
+use crate::kernel::{ProcId, ProcState};
 use crate::nats::api::{StreamConfig, StreamSource, to_json_text};
 use crate::nats::subject::tokens;
+use crate::server::Server;
 use crate::view::base::format::count;
 use crate::view::query::promotion::{origin_of, wanted_after};
 use crate::view::query::stream_content::{last_seq, newest};
@@ -34,7 +36,7 @@ pub(super) fn advise(
 ) {
     let Some(source) = mirror.config().and_then(|config| config.mirror.as_ref()) else { return };
     let origin = origin_of(world, streams, mirror.cluster, source);
-    let open = origin.filter(|origin| !is_fenced(origin));
+    let open = origin.filter(|origin| !is_fenced(world, origin));
     let mut note = lack(world, mirror, source, origin);
     let (step, rest) = promotion(mirror, source, origin);
     note.push_str(&rest);
@@ -118,8 +120,18 @@ fn new_subjects(mirror: &StreamView<'_>, origin: Option<&StreamView<'_>>) -> Str
 }
 
 /// Returns whether a stream has no subjects that applications publish on.
-pub(super) fn is_fenced(stream: &StreamView<'_>) -> bool {
-    subjects(stream).iter().all(|subject| subject.starts_with(FENCED))
+pub(super) fn is_fenced(world: &World, stream: &StreamView<'_>) -> bool {
+    let are_fenced = |all: &[String]| all.iter().all(|subject| subject.starts_with(FENCED));
+    // Replicas that are down have not heard of a fence, but the other servers of their JetStream have.
+    let knows_of_fence = |(id, _, server): (ProcId, ProcState, &Server)| {
+        world.cluster_of(id).is_some_and(|at| shares_jetstream(world, at, stream.cluster))
+            && server
+                .assignments()
+                .get(stream.name)
+                .is_some_and(|it| are_fenced(&it.config.subjects))
+    };
+    let mut running = world.servers().filter(|(_, state, _)| *state == ProcState::Up);
+    are_fenced(subjects(stream)) || (stream.leader().is_none() && running.any(knows_of_fence))
 }
 
 /// Returns the step that takes a stream's subjects away.

@@ -241,7 +241,7 @@ fn actions_in_another_region_happen_there() {
     // A source is chosen together with its domain.
     let source = copy(&world, &orders, &there, TYPIST).unwrap();
     let field = source.fields.iter().find(|field| !field.is_fixed).unwrap();
-    assert!(field.is_required() && field.options.contains(&"eu-west/ORDERS".to_owned()));
+    assert!(field.is_required() && field.options.contains(&"ORDERS".to_owned()));
     assert_eq!(field.value, "us-east/ORDERS");
     assert!(source.line().contains(r#"{"domain":"us-east","name":"ORDERS"}"#), "{}", source.line());
 }

@@ -1,6 +1,6 @@
 //! Streams across regions by pointing alone: copies, a publish that is stored twice, failing over and back.
 
-use super::actions::{Told, watch_for};
+use super::actions::{Told, player, watch_for};
 use super::*;
 use crate::console::{Form, State};
 use crate::view::model::Section;
@@ -123,7 +123,7 @@ const REGION: &str = "In which region?";
 
 #[test]
 fn a_form_asks_for_the_region_and_fits_itself_to_it() {
-    let alone = User(super::actions::player());
+    let alone = User(player());
     let form = alone.opens(&Entity::Cluster(US), "Create stream", &[]);
     assert!(form.fields.iter().all(|field| field.label() != REGION));
 
@@ -263,7 +263,7 @@ fn a_promoted_bucket_has_the_old_keys_and_takes_new_values_whatever_its_name() {
 
 #[test]
 fn a_mirror_beside_its_origin_is_promoted_after_the_fence() {
-    let mut user = User(super::actions::player());
+    let mut user = User(player());
     let mirror = stream(US, "ORDERS-COPY");
     user.does(&stream(US, "ORDERS"), "Mirror", &[]);
     says(&user.opens(&mirror, "Promote", &[]).note, "Fence ORDERS first");
