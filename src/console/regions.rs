@@ -2,7 +2,7 @@
 //! other regions are dark.
 
 use crate::kernel::ProcState;
-use crate::world::{ClientSpec, LinkKind, Role, World};
+use crate::world::{ClientSpec, Role, World};
 
 use super::world_facts;
 
@@ -50,12 +50,7 @@ pub(crate) fn is_running(world: &World, cluster: usize) -> bool {
 
 /// Returns whether two clusters have one JetStream: they are the same, or part of one super-cluster.
 pub(crate) fn shares_jetstream(world: &World, a: usize, b: usize) -> bool {
-    let mut gateways = world.topology().links.iter().filter(|link| link.kind == LinkKind::Gateway);
-    a == b
-        || gateways.any(|link| {
-            let ends = (world.cluster_index(&link.from), world.cluster_index(&link.to));
-            ends == (Some(a), Some(b)) || ends == (Some(b), Some(a))
-        })
+    world.topology().jetstream_of(a) == world.topology().jetstream_of(b)
 }
 
 /// Returns the number of replicas that suits a new stream in a cluster.

@@ -3,9 +3,10 @@
 use super::actions::{Told, player, watch_for};
 use super::*;
 use crate::console::{Form, State};
+use crate::kernel::LinkSpec;
 use crate::view::model::Section;
 use crate::world::scenes::two_regions;
-use crate::world::{Cluster, ClusterLink, Topology};
+use crate::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
 
 const US: usize = 0;
 const EU: usize = 1;
@@ -38,11 +39,24 @@ impl User {
         Self::of(topology)
     }
 
+    /// Starts with ORDERS in us-east, in a super-cluster of three regions with one server each.
+    fn with_gateways() -> Self {
+        let mut topology = Topology::single("us-east", &["us"]);
+        for (name, server) in [("eu-west", "eu"), ("ap-south", "ap")] {
+            topology.clusters.extend(Topology::single(name, &[server]).clusters);
+            topology.join_super_cluster(name, "us-east", LinkSpec::latency(Span::millis(20)));
+        }
+        topology.clients.push(ClientSpec::new("cli", "us-east", Role::Console));
+        let mut user = Self::of(topology);
+        user.does(&Entity::Cluster(US), "Create stream", &[("Stream", "ORDERS")]);
+        user.does(&stream(US, "ORDERS"), "Publish", &[]);
+        user
+    }
+
     fn waits(&mut self, seconds: u64) {
         let until = self.0.world().now() + Span::secs(seconds);
-        self.0.enter(&format!("until elapsed >= {seconds}s"));
-        while self.0.world().now() < until && self.0.tick(1_000.0) {}
-        self.0.dispatch(PlayerCommand::Skip);
+        self.0.dispatch(PlayerCommand::SeekTime(until));
+        self.0.finish_pending_work();
         assert!(self.0.world().now() >= until);
     }
 
@@ -271,4 +285,40 @@ fn a_mirror_beside_its_origin_is_promoted_after_the_fence() {
     user.does(&mirror, "Promote", &[]);
     user.publishes("checkout", 1);
     assert_eq!((user.finds_in(US, "ORDERS").len(), user.finds_in(US, "ORDERS-COPY").len()), (0, 1));
+}
+
+#[test]
+fn in_a_super_cluster_the_region_is_the_placement_and_a_stream_can_move() {
+    let mut user = User::with_gateways();
+    let wanted = "cli-eu-west> nats stream add ORDERS-COPY --mirror ORDERS --cluster eu-west --replicas 1 \
+                  --defaults";
+    assert_eq!(user.does(&stream(US, "ORDERS"), "Mirror", &[]), wanted);
+    let form = user.opens(&stream(US, "ORDERS"), "Move to region…", &[(REGION, "ap-south")]);
+    assert_eq!(form.fields[0].options, ["eu-west", "ap-south"]);
+    user.enters(&form.line());
+    user.waits(20);
+    let moved = user.0.world().stream(US, "ORDERS").unwrap();
+    assert_eq!(
+        (moved.cluster, moved.replicas.len(), user.finds_in(AP, "ORDERS").len()),
+        (AP, 1, 1)
+    );
+}
+
+#[test]
+fn in_a_super_cluster_an_offline_origin_is_fenced_from_another_region() {
+    let mut user = User::with_gateways();
+    let mirror = stream(EU, "ORDERS-COPY");
+    user.does(&stream(US, "ORDERS"), "Mirror", &[]);
+    user.waits(2);
+    user.enters("fault dark us-east");
+    user.waits(20);
+    let fence = user.opens(&mirror, "Fence ORDERS", &[]);
+    says(&fence.note, "the request gets no answer");
+    user.0.enter(&fence.line());
+    user.waits(10);
+    assert!(!user.buttons(&mirror).contains(&"Fence ORDERS".to_owned()), "{}", fence.line());
+    user.does(&mirror, "Promote", &[]);
+    user.does(&mirror, "Publish", &[]);
+    assert_eq!(user.finds_in(EU, "ORDERS-COPY"), ["orders.new"; 2]);
+    says(&user.reads(&mirror), "It is fenced.");
 }
