@@ -1,5 +1,5 @@
-//! The consoles of the regions. A command for a region runs through a connection there, so that it works while
-//! other regions are dark.
+//! The consoles of the regions. A command for a region runs through a connection there, so that it works
+//! while other regions are dark.
 
 use crate::kernel::ProcState;
 use crate::world::{ClientSpec, Role, World};

@@ -91,6 +91,11 @@ pub(crate) fn ActionForm() -> impl IntoView {
     // The elements stay while the form is filled in.
     let title =
         Memo::new(move |_| overlays.form.with(|form| form.as_ref().map(|form| form.title.clone())));
+    let note = move || {
+        overlays
+            .form
+            .with(|form| form.as_ref().filter(|form| !form.note.is_empty()).map(|_| "form-note"))
+    };
     // It is not modal, so that the stage, the caption and the playback bar stay in reach.
     let on_key = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Escape" {
@@ -98,7 +103,7 @@ pub(crate) fn ActionForm() -> impl IntoView {
         }
     };
     view! {
-        <dialog class="form" node_ref=dialog aria-labelledby="form-title" aria-describedby=move || overlays.form.with(|form| form.as_ref().filter(|form| !form.note.is_empty()).map(|_| "form-note")) data-testid="form" on:close=closed on:keydown=on_key>
+        <dialog class="form" node_ref=dialog aria-labelledby="form-title" aria-describedby=note data-testid="form" on:close=closed on:keydown=on_key>
             {move || title.get().map(|title| contents(player, overlays, title))}
         </dialog>
     }

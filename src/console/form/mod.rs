@@ -1,8 +1,8 @@
 //! Forms: the arguments and flags of a command as fields, for people who point instead of typing.
 //!
-//! A form is made from a line with holes, such as `kv put {bucket} {key} ?{next}`. Each value after a question
-//! mark is a field; the others are fixed. Names, kinds, helps and checks of the fields are those of the table
-//! of commands, and the form writes a line for the console, which runs it like any other.
+//! A form is made from a line with holes, such as `kv put {bucket} {key} ?{next}`. Each value after a
+//! question mark is a field; the others are fixed. Names, kinds, helps and checks of the fields are those of
+//! the table of commands, and the form writes a line for the console, which runs it like any other.
 
 mod field;
 mod parts;
@@ -187,8 +187,8 @@ impl Form {
         }
     }
 
-    /// Lets the form that creates a stream with a source name one of these streams instead. They are given with
-    /// their sources, as the console reads them; the line then adds the source to those.
+    /// Lets the form that creates a stream with a source name one of these streams instead. They are given
+    /// with their sources, as the console reads them; the line then adds the source to those.
     pub fn or_add_to(&mut self, targets: Vec<(String, Vec<String>)>) {
         if let Some(field) = self.fields.iter_mut().find(|field| field.names_asset()) {
             field.options = targets.iter().map(|(name, _)| name.clone()).collect();
@@ -262,8 +262,8 @@ pub fn filled(text: &str, fill: impl Fn(&str) -> Option<String>) -> Option<Strin
     Some(filled)
 }
 
-/// Finds a flag by its name, which may end with a part of its value. The last result is true if `no-` in front
-/// of the name turns it off.
+/// Finds a flag by its name, which may end with a part of its value. The last result is true if `no-` in
+/// front of the name turns it off.
 fn find(
     command: &Command,
     above: &[&'static Command],

@@ -1,5 +1,5 @@
-//! The question "In which region?". A form that asks it has a variant for each region, with the values that fit
-//! there.
+//! The question "In which region?". A form that asks it has a variant for each region, with the values that
+//! fit there.
 
 use crate::console::commands::{Flag, Kind};
 

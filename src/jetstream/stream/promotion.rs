@@ -1,5 +1,5 @@
-//! The trace of a promotion. The real server forgets that a stream was a mirror; the page needs to know it, to
-//! tell what became of the origin.
+//! The trace of a promotion. The real server forgets that a stream was a mirror; the page needs to know it,
+//! to tell what became of the origin.
 
 use std::sync::Arc;
 

@@ -72,8 +72,8 @@ const MOVE: &str = "stream edit {stream} --cluster={placement} --replicas=?{kept
 const SOURCE: &str = "stream add ?{aggregate} --source.stream={stream} --source.domain={domain} \
     --source.filter=? --source.transform=?{prefix} --cluster={placement} --replicas=?{replicas} \
     --defaults";
-const SOURCE_NOTE: &str = "Name a new stream, or one that exists. That one gets one more source, and keeps its \
-    other settings.";
+const SOURCE_NOTE: &str = "Name a new stream, or one that exists. That one gets one more source, and \
+    keeps its other settings.";
 
 /// All actions, the most usual ones of a kind first.
 pub const ACTIONS: &[MenuAction] = &[

@@ -1,7 +1,7 @@
 //! The advice for a stream whose situation needs it: a few sentences, and the steps that lead on from there.
 //!
-//! A step is an action like those of the table, but it is offered only while it applies, and may concern another
-//! stream than the selected one.
+//! A step is an action like those of the table, but it is offered only while it applies, and may concern
+//! another stream than the selected one.
 
 mod consumers;
 mod fail_back;

@@ -11,7 +11,8 @@ use super::call::AppCall;
 use super::words::Word;
 use super::{Context, Template, warning};
 
-/// Returns the story of a stored message, if it came from another region and a stream elsewhere has stored it.
+/// Returns the story of a stored message, if it came from another region and a stream elsewhere has stored
+/// it.
 pub(super) fn stored<'a>(
     cx: &Context<'a>,
     stream: &'a Arc<str>,
