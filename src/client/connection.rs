@@ -22,6 +22,8 @@ pub struct Connection {
     status: Status,
     /// The next server to try.
     next_server: usize,
+    /// The server of its last connection, unless it got new servers since.
+    last_server: Option<ProcId>,
     /// The largest payload in bytes, as the server says.
     pub(super) max_payload: u64,
     /// The operations by their subscriptions.
@@ -61,6 +63,7 @@ impl Connection {
             config,
             status: Status::Disconnected,
             next_server: 0,
+            last_server: None,
             max_payload: MAX_PAYLOAD,
             subscriptions: BTreeMap::new(),
             next_sid: 1,
@@ -89,6 +92,12 @@ impl Connection {
         }
     }
 
+    /// Returns the server it is connected to, or else that of its last connection, unless it got new servers
+    /// since.
+    pub fn last_server(&self) -> Option<ProcId> {
+        self.connected_to().or(self.last_server)
+    }
+
     /// Returns the server it is trying to connect to.
     pub fn connecting_to(&self) -> Option<ProcId> {
         match self.status {
@@ -109,6 +118,33 @@ impl Connection {
         self.has_inbox = false;
         self.subscriptions.clear();
         self.unsent.clear();
+    }
+
+    /// Replaces the servers it may connect to; the first is the next to try.
+    pub(super) fn set_servers(&mut self, servers: Vec<ProcId>) {
+        Arc::make_mut(&mut self.config).servers = servers;
+        (self.next_server, self.last_server) = (0, None);
+    }
+
+    /// Closes its connection and connects to the first server, unless it is connected to that one.
+    pub(super) fn reconnect(&mut self, cx: &mut Context<'_>) {
+        match self.status {
+            Status::Connected { server, .. } if self.config.servers.first() == Some(&server) => {
+                self.next_server = 1;
+                return;
+            }
+            Status::Connected { conn, server } => {
+                cx.close(conn);
+                cx.note(Note::Disconnected { server, why: "it connects elsewhere" });
+            }
+            Status::Connecting { conn, timeout, .. } => {
+                cx.close(conn);
+                cx.cancel_timer(timeout);
+            }
+            Status::Disconnected => {}
+        }
+        (self.status, self.next_server, self.last_server) = (Status::Disconnected, 0, None);
+        self.connect(cx);
     }
 
     /// Connects to the next server.
@@ -165,6 +201,7 @@ impl Connection {
         }
         cx.cancel_timer(timeout);
         self.status = Status::Connected { conn, server };
+        self.last_server = Some(server);
         self.max_payload = info.max_payload as u64;
         let note = cx.note(Note::Connected { server });
         cx.because(note);

@@ -267,6 +267,11 @@ impl Client {
         })
     }
 
+    /// Replaces the servers it may connect to. It keeps its connection until it is told to reconnect.
+    pub fn set_servers(&mut self, servers: Vec<ProcId>) {
+        self.connection.set_servers(servers);
+    }
+
     /// Starts the client with its process.
     pub fn start(&mut self, cx: &mut Context<'_>) {
         self.connection.start(cx);
@@ -309,6 +314,7 @@ impl Client {
                 self.call(cx, call, false);
             }
             ClientStimulus::Behave(behaviour) => self.apply_behaviour(cx, behaviour),
+            ClientStimulus::Reconnect => self.connection.reconnect(cx),
         }
         self.drain_events(cx);
     }
@@ -367,6 +373,8 @@ pub enum ClientStimulus {
     Call(Call),
     /// Its behaviour changes.
     Behave(Behaviour),
+    /// It has new servers, and connects to the first: see [`Client::set_servers`].
+    Reconnect,
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ use crate::world::faults::{CRASH, LOSE_DISK, Target, ValueKind, partition};
 use crate::world::{ClientSpec, Fault, FaultKind, Input, World};
 
 use super::format::percent;
+use super::move_app::MoveApp;
 use super::new_app::new_app;
 use super::scripts::{Invocation, Verb};
 
@@ -37,6 +38,8 @@ pub enum Change {
     },
     /// An application is added.
     AddApp(NewApp),
+    /// An application moves.
+    MoveApp(MoveApp),
     /// A link changes.
     Link {
         /// One end.
@@ -97,6 +100,7 @@ impl Change {
                 _ => return Some(Err("heal A B, or heal all".to_owned())),
             },
             Verb::AddApp => return Some(Ok(Self::AddApp(NewApp::read(line)))),
+            Verb::MoveApp => return Some(MoveApp::read(line).map(Self::MoveApp)),
             Verb::SetApp => Input::SetKnob { client: word(0), knob: word(1), value: word(2) },
             Verb::RemoveApp => Input::RemoveClient { client: word(0) },
             _ => return None,
@@ -188,6 +192,7 @@ impl Change {
                 if living { vec![crash] } else { Vec::new() }
             }
             Self::AddApp(app) => vec![Input::AddClient(app.spec(world)?)],
+            Self::MoveApp(app) => app.inputs(world)?,
             Self::Link { a, b, change } => {
                 let (a, b) = (world.full_name(a)?, world.full_name(b)?);
                 let ends = world.between(&a, &b).map_err(|why| why.to_string())?;

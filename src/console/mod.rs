@@ -24,6 +24,7 @@ pub mod form;
 mod format;
 mod history;
 mod line;
+mod move_app;
 mod new_app;
 mod parse;
 mod regions;
@@ -53,6 +54,7 @@ pub use facts::{
 pub use form::Form;
 pub use history::LineHistory;
 pub use line::{Line, LineKind};
+pub use move_app::MoveApp;
 pub use new_app::{example_subject, new_app};
 pub use parse::{Parsed, parse};
 pub use runnable::{Part, commands_in};

@@ -83,7 +83,7 @@ fn begin(shape: LeafLayout, servers: Option<&str>) -> CommandResult {
 /// Returns the effects of a change that the line itself does not name.
 fn side_effects(change: &Change, inputs: &[Input]) -> Vec<Line> {
     match change {
-        Change::Input(_) | Change::Link { .. } => Vec::new(),
+        Change::Input(_) | Change::Link { .. } | Change::MoveApp(_) => Vec::new(),
         Change::Dark { cluster, .. } if inputs.is_empty() => {
             vec![Line::hint(format!("All servers of {cluster} are already down."))]
         }

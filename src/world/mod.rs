@@ -59,7 +59,7 @@ pub struct World {
     names: Arc<BTreeMap<Arc<str>, ProcId>>,
     /// For each cluster of the topology, the processes of its servers.
     members: Arc<Vec<Vec<ProcId>>>,
-    /// For each process, the cluster it belongs or connects to.
+    /// For each process, the cluster in whose region it runs.
     clusters: Arc<Vec<usize>>,
     /// For each process, its name without the cluster.
     short_names: Arc<Vec<Arc<str>>>,
@@ -103,9 +103,11 @@ impl World {
     pub fn short_name(&self, process: ProcId) -> &str {
         self.short_names.get(process.0 as usize).map_or("", |name| name)
     }
-    /// Returns the index in the topology of a server's cluster, or of the one a client connects to.
+    /// Returns the index in the topology of a server's cluster, or of the one a client is connected to. A
+    /// client without a connection is where it had its last one, unless it was moved since.
     pub fn cluster_of(&self, process: ProcId) -> Option<usize> {
-        self.clusters.get(process.0 as usize).copied()
+        let server = self.client(process).and_then(|client| client.connection().last_server());
+        self.home_of(server.unwrap_or(process))
     }
     /// Returns the JetStream of a server, or of the cluster that a client connects to, as the index of its
     /// first cluster: all clusters of a super-cluster share one. See [`Topology::jetstream_of`].

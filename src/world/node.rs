@@ -2,7 +2,8 @@
 
 use crate::client::{self, Behaviour, Call, Client, ClientStimulus, Wire};
 use crate::kernel::{
-    Context, Digest, Fold, Loss, OneShotFault, ProcState, Process, ProcessTypes, Stimulus, Time,
+    Context, Digest, Fold, Loss, OneShotFault, ProcId, ProcState, Process, ProcessTypes, Stimulus,
+    Time,
 };
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{self, Condition, Frame, Server, ServerStimulus};
@@ -51,6 +52,8 @@ pub enum NodeInput {
     Stop,
     /// For a server: sets a condition of its machine, or a bias of its elections.
     Condition(Condition),
+    /// For a client: replaces its servers, and connects to the first.
+    Servers(Vec<ProcId>),
 }
 
 impl From<server::Note> for Note {
@@ -105,6 +108,7 @@ impl Fold for NodeInput {
             Self::Read(n) => digest.word(*n),
             Self::Stop => {}
             Self::Condition(what) => what.fold(digest),
+            Self::Servers(servers) => servers.iter().for_each(|id| digest.word(u64::from(id.0))),
         }
     }
 }
@@ -198,6 +202,10 @@ impl Process for Node {
             (Self::Client(client), NodeInput::Behave(behaviour)) if state == ProcState::Down => {
                 client.set_behaviour(behaviour.clone());
             }
+            // So is the list of its servers.
+            (Self::Client(client), NodeInput::Servers(servers)) => {
+                client.set_servers(servers.clone())
+            }
             (Self::Server(server), NodeInput::Condition(what)) => server.set_machine(what),
             _ => {}
         }
@@ -215,6 +223,7 @@ fn for_client(stimulus: Stimulus<Node>) -> Option<ClientStimulus> {
         Stimulus::Timer(NodeTimer::Client(timer)) => ClientStimulus::Timer(timer),
         Stimulus::Input(NodeInput::Call(call)) => ClientStimulus::Call(call),
         Stimulus::Input(NodeInput::Behave(behaviour)) => ClientStimulus::Behave(behaviour),
+        Stimulus::Input(NodeInput::Servers(_)) => ClientStimulus::Reconnect,
         Stimulus::Timer(NodeTimer::Server(_)) | Stimulus::Input(_) => return None,
     })
 }

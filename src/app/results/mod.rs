@@ -20,8 +20,6 @@ use listing::ListingPanel;
 
 /// The time between two updates. Numbers that change faster cannot be read.
 const UPDATE: Duration = Duration::from_millis(250);
-/// The number of counts in the first of the two tables, which stand side by side in a low drawer.
-const FIRST_TABLE: usize = 6;
 
 /// The shared state of the tab's parts.
 #[derive(Clone, Copy)]
@@ -110,10 +108,11 @@ pub(crate) fn ResultsTab() -> impl IntoView {
         },
         false,
     );
-    let (first, second) = Count::ALL.split_at(FIRST_TABLE);
+    let counts = Memo::new(move |_| runs.read().tables());
     let tables = move || {
         let names = names.get();
-        [table(tab, "Publishes", first, &names), table(tab, "Stored messages", second, &names)]
+        let tables = counts.get().into_iter();
+        tables.map(|(title, counts)| table(tab, title, &counts, &names)).collect_view()
     };
     let beside = move || match tab.listing.get() {
         Some((listing, _)) => view! { <ListingPanel tab listing/> }.into_any(),

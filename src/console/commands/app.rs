@@ -6,7 +6,7 @@ use crate::console::scripts::answer;
 use super::{Arg, Command, Flag, Kind, Verb};
 
 pub(super) const APP: Command = Command {
-    subs: &[ADD, SET, REMOVE],
+    subs: &[ADD, SET, MOVE, REMOVE],
     own: true,
     ..Command::new("app", "Add apps, and set what they do", &[])
 };
@@ -42,6 +42,30 @@ const SET: Command = Command {
         "set",
         "Change a setting of an app",
         &["If there is no such setting, all are listed."],
+    )
+};
+
+const MOVE: Command = Command {
+    verb: Verb::MoveApp,
+    args: &[
+        NAME,
+        Arg::new("region", Kind::Cluster, "The cluster it moves to; it forgets its fallbacks"),
+    ],
+    flags: &[&[
+        Flag::new(
+            "fallback",
+            Kind::Cluster,
+            "One more cluster to try when it loses its connection",
+        ),
+        Flag::new("stream", Kind::Stream, "The stream that a worker continues with"),
+        Flag::new("consumer", Kind::Consumer, "The consumer that a worker continues with"),
+    ]],
+    ..Command::new(
+        "move",
+        "Move an app to another region, or give it one to fall back on",
+        &[
+            "Like a real client, it stays with a server that works: it does not come back by itself.",
+        ],
     )
 };
 

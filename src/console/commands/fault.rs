@@ -134,7 +134,11 @@ const DARK: Command = Command {
     verb: Verb::Dark,
     args: &[CLUSTER],
     flags: &[&[Flag::new("lose-disk", Kind::Switch, "Wipe its disk as well")]],
-    ..Command::new("dark", "Kill all servers of a cluster at once", &[])
+    ..Command::new(
+        "dark",
+        "Kill all servers of a cluster at once",
+        &["Its apps keep running. 'app move' takes them to another region."],
+    )
 };
 
 const HEAL: Command = Command {

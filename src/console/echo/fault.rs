@@ -18,6 +18,14 @@ pub(super) fn fault(input: &Input) -> Option<String> {
         Input::RemoveClient { client } => ("fault remove", &[client]),
         Input::Link { a, b, .. } => ("link", &[a, b]),
         Input::SetKnob { client, knob, value } => ("app set", &[client, knob, value]),
+        Input::MoveClient { client, cluster, fallbacks } if fallbacks.len() < 2 => {
+            let mut words = LineBuilder("app move".to_owned());
+            words
+                .add(client)
+                .add(cluster)
+                .flag("--fallback", fallbacks.first().map(String::as_str));
+            return Some(words.0);
+        }
         Input::AddClient(spec) => return added(spec),
         _ => return None,
     };

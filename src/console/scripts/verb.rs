@@ -61,6 +61,8 @@ pub enum Verb {
     AddApp,
     /// `app set`
     SetApp,
+    /// `app move`
+    MoveApp,
     /// `answer`
     Answer,
     /// `until`

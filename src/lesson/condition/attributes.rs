@@ -206,6 +206,7 @@ pub const ATTRIBUTES: &[Attribute] = &[
     flag(SelectorKind::App, "exists", "whether the app exists"),
     text(SelectorKind::App, "state", "`up`, `down` or `paused`"),
     text(SelectorKind::App, "server", "the server it is connected to"),
+    text(SelectorKind::App, "cluster", "the cluster of that server"),
     count(SelectorKind::App, "open", "how many of its requests are still waiting for an answer"),
     count(SelectorKind::App, "received", "how many messages it has received"),
     count(SelectorKind::App, "published", "how many messages its publisher has published"),

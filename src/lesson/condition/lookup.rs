@@ -157,6 +157,10 @@ pub(super) fn app(world: &World, name: &str, attribute: &str) -> Value {
             Some(server) => Value::Text(world.name(server).to_owned()),
             None => Value::None,
         },
+        "cluster" => match client.connection().connected_to() {
+            Some(server) => Value::Text(world.cluster_name(server)),
+            None => Value::None,
+        },
         "open" => Value::Number(client.open_ops() as u64),
         "received" => {
             // The operations that are steps of a larger one add what they receive to that one.

@@ -14,6 +14,7 @@ use crate::world::bucket::{BucketKind, Object, ObjectStore, Revision, SubjectKin
 use crate::world::{StreamView, World};
 
 use super::add_app::{cluster_of, stream_of};
+use super::moves;
 use crate::view::base::entity::Entity;
 use crate::view::query::promotion::{is_same, origin_of};
 use crate::view::query::stream_content::{StoredMessage, get, newest};
@@ -133,6 +134,11 @@ impl<'a> Selection<'a> {
             }
             "domain" if shares_jetstream(self.world, self.place(), self.target) => String::new(),
             "domain" => domain(self.world, self.place()),
+            "away" | "spare" => moves::region(self.world, self.entity, hole == "spare")?,
+            "movable" => self.text_for("away").map(|_| String::new())?,
+            "spares" => self.text_for("spare").map(|_| String::new())?,
+            "worker" => moves::worker(self.world, self.entity)?,
+            "workers" => self.text_for("worker").map(|_| String::new())?,
             "placement" if self.peers(self.target).is_empty() => String::new(),
             "placement" => self.world.topology().clusters.get(self.target)?.name.clone(),
             "peers" => self.peers(self.place()).first().map(|_| String::new())?,

@@ -73,10 +73,7 @@ fn cut_between(names: Names<'_>, fault: &Fault) -> Option<(usize, usize)> {
     let Entity::Link(a, b) = entity(names, fault).filter(|_| *fault.kind == CUT)? else {
         return None;
     };
-    if !names.is_server(a) || !names.is_server(b) {
-        return None;
-    }
-    let (a, b) = (names.world().cluster_of(a)?, names.world().cluster_of(b)?);
+    let (a, b) = (names.world().home_of(a)?, names.world().home_of(b)?);
     (a != b).then_some((a.min(b), a.max(b)))
 }
 

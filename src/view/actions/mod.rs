@@ -9,6 +9,7 @@ pub mod cut;
 pub(crate) mod fault_levels;
 pub mod faults;
 pub(crate) mod link_sliders;
+mod moves;
 pub mod quick_faults;
 pub mod run_until;
 pub mod table;

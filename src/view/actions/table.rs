@@ -169,6 +169,11 @@ pub const ACTIONS: &[MenuAction] = &[
         "Add worker",
         "app add worker --stream={stream} --cluster={cluster} --set=consumer={consumer}",
     ),
+    action(
+        AppliesTo::Consumer,
+        "Move a worker here{workers}",
+        "app move ?{worker} {cluster} --stream={stream} --consumer={consumer}",
+    ),
     action(AppliesTo::Consumer, "Pause{active}", "consumer pause {stream} {consumer} ?1m --force"),
     action(AppliesTo::Consumer, "Resume{paused}", "consumer resume {stream} {consumer} --force"),
     action(AppliesTo::Consumer, "Delete consumer", "consumer rm {stream} {consumer} --force"),
@@ -221,6 +226,8 @@ pub const ACTIONS: &[MenuAction] = &[
         "Publish…",
         "pub ?{subject} ?{text} --header.Nats-Msg-Id=? --header=? --count=? --jetstream=? --as={app}",
     ),
+    action(AppliesTo::App, "Move to another region{movable}", "app move {app} ?{away}"),
+    action(AppliesTo::App, "Add fallback region{spares}", "app move {app} --fallback=?{spare}"),
     action(AppliesTo::App, "Subscribe", "sub ?{subject} --queue=? --count=? --as={app}"),
     action(AppliesTo::App, "Request", "request ?{subject} ?{text} --as={app}"),
 ];

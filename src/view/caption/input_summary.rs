@@ -1,6 +1,7 @@
 //! Short descriptions of inputs, for the list of branches and for the actions of a lesson.
 
 use crate::client::behaviour::describe_changes;
+use crate::view::base::format::list;
 use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::Input;
 
@@ -15,6 +16,10 @@ pub fn describe_input(input: &Input) -> String {
         }
         Input::AddClient(spec) => format!("{} is added", spec.name),
         Input::RemoveClient { client } => format!("{client} is removed"),
+        Input::MoveClient { client, cluster, fallbacks } => match fallbacks.as_slice() {
+            [] => format!("{client} moves to {cluster}"),
+            others => format!("{client} runs in {cluster}, and can fall back on {}", list(others)),
+        },
         Input::SetBehaviour { client, behaviour } if behaviour.is_running() => {
             format!("{client} becomes a {}", behaviour.kind())
         }

@@ -51,7 +51,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
         entity: Entity::App(process),
         kind: "app",
         title: world.short_name(process).to_owned(),
-        place: format!("in {}", names.cluster(world.cluster_of(process).unwrap_or(0))),
+        place: format!("in {}", names.cluster(world.home_of(process).unwrap_or(0))),
         badges,
         shown_as: None,
         stats: match client.and_then(Client::program) {

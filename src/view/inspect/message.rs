@@ -13,8 +13,8 @@ use crate::view::query::bucket as told;
 use crate::view::query::stream_content::{self, is_tombstone};
 use crate::world::bucket::{Revision, SubjectKind};
 
-use super::objects;
 use super::parts::{badge, fact, fact_of, facts, row, stat, table};
+use super::{divergence, objects};
 
 pub(super) fn inspect(
     names: Names<'_>,
@@ -28,8 +28,11 @@ pub(super) fn inspect(
     let stored = stream_content::get(best.stream, seq);
     let owner = Entity::Stream { cluster, name: Arc::clone(stream) };
     let mut list = vec![fact_of("stream", stream, owner), fact("sequence", seq)];
-    let mut sections = Vec::new();
+    let mut sections = divergence::sections(names, cluster, stream, seq);
     let mut badges = Vec::new();
+    if !sections.is_empty() {
+        badges.push(badge("differs", Token::Fault));
+    }
     match stored {
         None => {
             badges.push(badge("removed", Token::Muted));

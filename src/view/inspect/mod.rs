@@ -6,6 +6,7 @@ mod app;
 mod bucket;
 mod cluster;
 mod consumer;
+mod divergence;
 mod entries;
 mod event;
 mod flow;

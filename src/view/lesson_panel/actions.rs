@@ -23,6 +23,9 @@ pub(super) fn describe(action: &LessonAction) -> Option<ActionText> {
         ActionKind::Change(Change::AddApp(app)) => {
             ActionText::Described(format!("A {} is added.", app.kind))
         }
+        ActionKind::Change(Change::MoveApp(moved)) => {
+            ActionText::Described(format!("{} moves.", moved.app))
+        }
         ActionKind::Change(Change::Link { a, b, .. }) => {
             ActionText::Described(format!("The link {a} – {b} changes."))
         }

@@ -53,11 +53,13 @@ pub enum Sign {
     Lost,
     /// The crack in a message: a server cannot read it.
     Damaged,
+    /// The sign ≠ on a message: a promoted mirror and its former origin have different ones there.
+    Differs,
 }
 
 impl Sign {
     /// All signs, the most informative first.
-    pub const ALL: [Self; 21] = [
+    pub const ALL: [Self; 22] = [
         Self::Leader,
         Self::ClusterLeader,
         Self::Copy,
@@ -68,6 +70,7 @@ impl Sign {
         Self::Acknowledged,
         Self::Cut,
         Self::LostMessage,
+        Self::Differs,
         Self::Unreachable,
         Self::Unflushed,
         Self::Damaged,
@@ -100,6 +103,7 @@ impl Sign {
             Self::Unflushed => ("only in memory", "stored since the last flush to disk"),
             Self::Unreachable => ("unreachable", "only on servers that are down"),
             Self::LostMessage => ("lost", "acknowledged, but no server has it"),
+            Self::Differs => ("differs", "origin and promoted mirror have different messages here"),
             Self::Removed => ("removed", ""),
             Self::Old => ("old value or meta", "meta describes an object"),
             Self::Marker => ("marker", "the key was deleted or has expired"),
@@ -134,6 +138,9 @@ impl Sign {
                 .iter()
                 .any(|tape| tape.cells.iter().any(|cell| tape.is_unreachable(cell))),
             Self::LostMessage => cell(CellKind::Lost),
+            Self::Differs => {
+                stage.tapes.iter().flat_map(|tape| &tape.cells).any(|cell| cell.differs)
+            }
             Self::Removed => cell(CellKind::Gap),
             Self::Old => cell(CellKind::Old),
             Self::Marker => cell(CellKind::Tombstone),

@@ -49,6 +49,9 @@ pub struct Cell {
     pub label: Label,
     /// A note on the message, after its number: "same as 3", "4 deliveries".
     pub note: Option<Label>,
+    /// True if a promoted mirror and its former origin have different messages under its sequence: it has
+    /// the sign ≠ on a corner.
+    pub differs: bool,
     /// The message's subject; empty for a gap.
     pub subject: String,
     /// Its tint, by subject.

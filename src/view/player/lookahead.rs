@@ -275,6 +275,7 @@ const fn is_fault(input: &Input) -> bool {
         input,
         Input::Call { .. }
             | Input::AddClient(_)
+            | Input::MoveClient { .. }
             | Input::SetBehaviour { .. }
             | Input::SetKnob { .. }
     )

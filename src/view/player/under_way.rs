@@ -3,7 +3,7 @@
 
 use crate::client::behaviour::Job;
 use crate::client::{Activity, Behaviour, OpRecord, Program};
-use crate::kernel::{EventKind, ProcState, Span, Time};
+use crate::kernel::{EventKind, ProcId, ProcState, Span, Time};
 use crate::nats::api::AckPolicy;
 use crate::view::base::format::{count, list, time_left};
 use crate::view::base::names::Names;
@@ -135,8 +135,8 @@ impl Found<'_> {
                     self.add(Due::Soon, format!("{name} is about to start again"));
                 }
             } else if client.connection().connected_to().is_none() {
-                let near = |server| world.cluster_of(server) == world.cluster_of(process);
-                match world.servers().any(|(id, state, _)| near(id) && state == ProcState::Up) {
+                let is_up = |server: &ProcId| world.sim().state(*server) == Some(ProcState::Up);
+                match client.connection().servers().iter().any(is_up) {
                     true => self.add(Due::Soon, format!("{name} is looking for a server")),
                     false => self.add(Due::Blocked, format!("{name} has no server to connect to")),
                 }

@@ -19,6 +19,8 @@ pub use listing::{Listing, ListingRow, Target};
 pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share a Nats-Msg-Id, or if the \
     second is a retry or a fault's copy of the first; equal payloads are not enough.";
 
+/// The number of counts in the table of publishes. The tables stand side by side in a low drawer.
+const PUBLISH_COUNTS: usize = 6;
 /// The number of characters that fit above a column of counts.
 const COLUMN_HEAD: usize = 12;
 
@@ -72,6 +74,21 @@ impl Runs {
         self.all.iter().map(|(name, _)| name.clone()).collect()
     }
 
+    /// Returns the tables of counts, with their titles. That of a failover comes first, if a run has had one.
+    pub fn tables(&self) -> Vec<(&'static str, Vec<Count>)> {
+        let has_failover = self.all.iter().any(|(_, results)| {
+            results.has_promotion || Count::FAILOVER.iter().any(|count| results.count(*count) > 0)
+        });
+        let mut publishes = Count::ALL.to_vec();
+        publishes.retain(|count| !Count::FAILOVER.contains(count));
+        let stored = publishes.split_off(PUBLISH_COUNTS);
+        let failover = has_failover.then(|| ("Failover", Count::FAILOVER.to_vec()));
+        failover
+            .into_iter()
+            .chain([("Publishes", publishes), ("Stored messages", stored)])
+            .collect()
+    }
+
     /// Returns a row of the table.
     pub fn row(&self, count: Count) -> CountRow {
         let cell = |(_, results): &(String, Results)| {
@@ -100,6 +117,9 @@ impl Runs {
         let lost = format::count(results.count(Count::Lost), "message");
         let twice = grouped(results.count(Count::StoredTwice));
         let others = [
+            (Count::LeftBehind, "left behind"),
+            (Count::Repeated, "repeated"),
+            (Count::Skipped, "skipped"),
             (Count::ProcessedTwice, "processed twice"),
             (Count::Unreachable, "unreachable"),
             (Count::StoredAnyway, "stored without an ack"),

@@ -84,6 +84,15 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         .children(strike)
         .child(Shape::label(&cell.label))
         .children(cell.note.as_ref().map(Shape::label))
+        .children(cell.differs.then(|| unequal(cell.rect)))
+}
+
+/// Draws the sign ≠ on the upper edge of a cell, at its right end. The next cell does not cover it.
+fn unequal(cell: Rect) -> Shape {
+    let (x, y) = (cell.right() - 4.0, cell.y - 1.0);
+    let sign = format!("M{} {}h7m-7 3h7m-1.7-5.2l-3.6 7.4", px(x - 3.5), px(y - 1.5));
+    let plate = Shape::circle(Point::new(x, y), 6.0).attr("class", "differs__plate");
+    Shape::group("differs").child(plate).child(Shape::path("differs__sign", sign))
 }
 
 /// Draws the contents of a stream in a summary: its newest messages, and text.

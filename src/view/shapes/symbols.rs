@@ -52,6 +52,7 @@ pub const fn sign_path(sign: Sign) -> (&'static str, &'static str) {
         Sign::Unflushed => ("M-5-5h10V5H-5z", "sign unflushed"),
         Sign::Unreachable => ("M-5-5h10V5H-5zM-5 0l5-5M-5 5L5-5M0 5l5-5", "sign unreachable"),
         Sign::LostMessage => ("M-5-2v-3h3M2-5h3v3M5 2v3H2M-2 5h-3V2M-5 5L5-5", "sign fault"),
+        Sign::Differs => ("M-5-2h10M-5 2h10M2.5-5.5l-5 11", "sign fault"),
         Sign::Removed => ("M-5-5h10V5H-5z", "sign removed"),
         Sign::Old => ("M-5-5h10V5H-5z", "sign old"),
         Sign::Marker => ("M-5-5h10V5H-5z", "sign marker"),

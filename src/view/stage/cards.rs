@@ -428,6 +428,7 @@ fn cell(
             tone: if kind == CellKind::Live { Token::OnMark } else { Token::Text },
         },
         note: None,
+        differs: false,
         subject: String::new(),
         tone: if kind == CellKind::Orphan { Token::Fault } else { tone },
         a11y: format!("{word}sequence {seq}"),

@@ -13,7 +13,7 @@ use crate::world::StreamView;
 use crate::world::results::Duplicate;
 
 use super::stream_health::rivals;
-use super::{StageContext, flows};
+use super::{StageContext, divergence, flows};
 
 /// The space around a cell.
 const APART: f64 = 3.0;
@@ -147,23 +147,19 @@ fn flushed(view: StageContext<'_>, owner: &StreamView<'_>) -> Option<u64> {
     on_disks.map(|(last, unsynced)| last.saturating_sub(unsynced)).max().filter(|seq| *seq > 0)
 }
 
-/// Returns how many of these cells are lost, or else only in memory, for the room after the last one.
-pub(super) fn remark(cells: &[Cell], rect: Rect) -> Option<Label> {
+/// Returns a text for the room after the last cell: how many are lost, or else the words for those that differ
+/// from another stream, or else how many are only in memory.
+pub(super) fn remark(cells: &[Cell], rect: Rect, differing: Option<&String>) -> Option<Label> {
     let last = cells.last()?;
-    let kinds = [
-        (CellKind::Lost, "lost", Token::Fault),
-        (CellKind::Unflushed, "only in memory", Token::Muted),
-    ];
-    let label = kinds.into_iter().find_map(|(kind, words, tone)| {
+    let of_kind = |kind: CellKind, words: &str, tone: Token| {
         let number = cells.iter().filter(|cell| cell.kind == kind).count() as u64;
-        (number > 0).then(|| Label {
-            text: format!("{} {words}", count(number, "message")),
-            at: Point::new(last.rect.right() + 8.0, last.label.at.y),
-            anchor: Anchor::Start,
-            style: TextStyle::SmallMono,
-            tone,
-        })
-    })?;
+        (number > 0).then(|| (format!("{} {words}", count(number, "message")), tone))
+    };
+    let (text, tone) = of_kind(CellKind::Lost, "lost", Token::Fault)
+        .or_else(|| Some((differing?.clone(), Token::Fault)))
+        .or_else(|| of_kind(CellKind::Unflushed, "only in memory", Token::Muted))?;
+    let at = Point::new(last.rect.right() + 8.0, last.label.at.y);
+    let label = Label { text, at, anchor: Anchor::Start, style: TextStyle::SmallMono, tone };
     (label.rect().right() <= rect.right() - APART).then_some(label)
 }
 
@@ -180,14 +176,15 @@ fn deliveries(view: StageContext<'_>, owner: &StreamView<'_>) -> BTreeMap<u64, u
     most
 }
 
-/// Returns what is special about a stream's messages, for a line that has no cells: their duplicates, and the
-/// highest number of deliveries.
+/// Returns what is special about a stream's messages, for a line that has no cells: the sequences that differ
+/// from another stream, their duplicates, and the highest number of deliveries.
 pub(super) fn notes(view: StageContext<'_>, owner: &StreamView<'_>) -> Option<String> {
     let copies: usize = duplicates(view, owner).map(|one| one.seqs.len().saturating_sub(1)).sum();
     let same = (copies > 0).then(|| count(copies as u64, "duplicate"));
     let again =
         deliveries(view, owner).into_values().max().map(|times| format!("{times} deliveries"));
-    same.into_iter().chain(again).reduce(|same, again| format!("{same}, {again}"))
+    let all = divergence::words(view, owner).into_iter().chain(same).chain(again);
+    all.reduce(|words, more| format!("{words}, {more}"))
 }
 
 /// Returns the messages that a stream has stored twice.
@@ -266,6 +263,7 @@ fn cell(
             }
         },
         note: None,
+        differs: false,
         subject,
         tone,
     }

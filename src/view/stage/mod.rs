@@ -6,6 +6,7 @@ mod cards;
 mod cells;
 mod cluster_flows;
 mod consumers;
+mod divergence;
 mod flows;
 mod fullness;
 #[cfg(test)]
@@ -23,7 +24,7 @@ mod tests;
 use std::sync::Arc;
 
 use crate::kernel::ProcState;
-use crate::world::results::Duplicate;
+use crate::world::results::{Divergence, Duplicate};
 use crate::world::{Fault, StreamView, World};
 
 use super::base::entity::Entity;
@@ -57,6 +58,8 @@ pub(super) struct StageContext<'a> {
     pub(super) faults: &'a [Fault],
     /// The messages that are stored twice.
     duplicates: &'a [Duplicate],
+    /// The promoted mirrors and their former origins.
+    divergences: &'a [Divergence<'a>],
     /// The latest acknowledged messages.
     acked: &'a [stream_health::Acked],
 }
@@ -111,6 +114,7 @@ pub fn build(
         flows,
         faults,
         duplicates: &world.duplicates(),
+        divergences: &world.divergences(),
         acked,
     };
 

@@ -17,7 +17,7 @@ use crate::world::bucket::BucketKind;
 
 use super::fullness::Usage;
 use super::stream_health::{StreamHealth, stream_health};
-use super::{StageContext, cards, cells, consumers, flows, summary};
+use super::{StageContext, cards, cells, consumers, divergence, flows, summary};
 
 /// The room above a tape that is always kept for the sign of a badge.
 const SIGN: f64 = 30.0;
@@ -162,7 +162,7 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
     };
     let kind = if kind.text.chars().count() > 3 { placer.label(kind) } else { None };
     let shown = stream.best();
-    let (card, cells, older, said) = match (card, shown) {
+    let (card, mut cells, older, said) = match (card, shown) {
         (Some(drawn), _) => (Some(drawn.card), drawn.cells, None, drawn.said),
         (None, Some(replica)) => {
             let (cells, older) = cells::draw(view, stream, replica.stream, lost, rect);
@@ -170,6 +170,8 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
         }
         (None, None) => (None, Vec::new(), None, String::new()),
     };
+    divergence::mark(view, stream, &mut cells);
+    let differing = divergence::words(view, stream);
     let state = shown.map(|replica| stream_content::state(replica.stream));
     let consumers = match card {
         Some(_) => consumers::watchers(view, placer, stream, rect),
@@ -184,7 +186,7 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
         kind,
         tone: stream.config().map_or(Token::Publish, |config| tone(config)),
         dark,
-        remark: cells::remark(&cells, rect),
+        remark: cells::remark(&cells, rect, differing.as_ref().filter(|_| card.is_none())),
         cells,
         older,
         level: usage.as_ref().map(|usage| usage.level(rect)),
@@ -203,7 +205,11 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
     tape.a11y = a11y::stream(view.names, stream, &tape);
     tape.a11y.extend(usage.map(|usage| format!(", {}", usage.texts[0])));
     tape.a11y.push_str(&said);
-    tape.a11y.extend(tape.remark.as_ref().map(|remark| format!(", {}", remark.text)));
+    let remark = tape.remark.as_ref().map(|remark| &remark.text);
+    let remarks =
+        remark.filter(|text| Some(*text) != differing.as_ref()).into_iter().chain(&differing);
+    let remarks: String = remarks.map(|text| format!(", {text}")).collect();
+    tape.a11y.push_str(&remarks);
     // The keyboard does not stop at cells.
     let notes = tape.cells.iter().filter_map(|cell| Some((cell.seq, cell.note.as_ref()?)));
     let notes: String =

@@ -34,7 +34,7 @@ const fn topic(
 }
 
 /// The counts that are worth a sentence, the worst first.
-pub(super) static TOPICS: [Topic; 9] = [
+pub(super) static TOPICS: [Topic; 12] = [
     topic(Count::Lost, "acknowledged message", "lost", "An acknowledged message was lost"),
     topic(
         Count::Unreachable,
@@ -42,6 +42,14 @@ pub(super) static TOPICS: [Topic; 9] = [
         "only on unreachable servers",
         "A message was only on unreachable servers",
     ),
+    topic(
+        Count::LeftBehind,
+        "acknowledged message",
+        "left behind",
+        "A failover left a message behind",
+    ),
+    topic(Count::Skipped, "message", "skipped by workers", "Workers skipped a message"),
+    topic(Count::Repeated, "message", "repeated by workers", "Workers repeated a message"),
     topic(Count::StoredTwice, "message", "stored twice", "A message was stored twice"),
     topic(Count::ProcessedTwice, "message", "processed twice", "A message was processed twice"),
     topic(Count::Rejected, "message", "rejected", "A message was rejected"),

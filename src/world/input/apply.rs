@@ -24,6 +24,10 @@ pub(in crate::world) fn apply(world: &mut World, input: &Input) -> Result<EventI
             let process = world.find("process", client)?;
             world.remove_client(process)
         }
+        Input::MoveClient { client, cluster, fallbacks } => {
+            let (process, home, fallbacks) = world.destination(client, cluster, fallbacks)?;
+            world.move_client(process, home, &fallbacks)
+        }
         Input::SetBehaviour { client, behaviour } => {
             send_input(world, client, NodeInput::Behave(behaviour.clone()))?
         }

@@ -5,6 +5,7 @@ mod apply;
 pub mod faults;
 #[cfg(test)]
 mod json_tests;
+mod move_client;
 mod validate;
 
 use serde::{Deserialize, Serialize};
@@ -35,6 +36,17 @@ pub enum Input {
     RemoveClient {
         /// The client.
         client: String,
+    },
+    /// A client moves to the region of a cluster, and connects there. If it is there already, only its
+    /// fallbacks change.
+    MoveClient {
+        /// The client.
+        client: String,
+        /// The cluster.
+        cluster: String,
+        /// The clusters whose servers it tries after those of that cluster, in order.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        fallbacks: Vec<String>,
     },
     /// A client gets a new behaviour: its settings change, or it is switched on or off.
     SetBehaviour {

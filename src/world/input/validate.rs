@@ -67,6 +67,14 @@ pub enum InputError {
     /// A partition with less than two sides, or with a process on two of them.
     #[error("{0}")]
     Sides(String),
+    /// A cluster that a client would have twice, as its home or as a fallback.
+    #[error("{client} has the servers of {cluster} already; a fallback is another cluster")]
+    SameCluster {
+        /// The client.
+        client: String,
+        /// The cluster.
+        cluster: String,
+    },
     /// A client that is not running, and cannot do anything.
     #[error("{0} is not running; restart it first")]
     NotRunning(String),
@@ -102,6 +110,35 @@ impl World {
         of_kind(name, "server", are_servers.then_some(all))
     }
 
+    /// Returns the index in the topology of the cluster of this name.
+    pub(super) fn find_cluster(&self, name: &str) -> Result<usize, InputError> {
+        self.cluster_index(name).ok_or_else(|| {
+            let known: Vec<&str> = self.topology.clusters.iter().map(|one| &*one.name).collect();
+            InputError::Unknown { what: "cluster", name: name.to_owned(), known: known.join(", ") }
+        })
+    }
+
+    /// Returns the process of a client that moves, its new home and its fallbacks.
+    pub(super) fn destination(
+        &self,
+        client: &str,
+        cluster: &str,
+        fallbacks: &[String],
+    ) -> Result<(ProcId, usize, Vec<usize>), InputError> {
+        let process = self.find("client", client)?;
+        of_kind(client, "client", self.client(process))?;
+        let (home, mut others) = (self.find_cluster(cluster)?, Vec::new());
+        for name in fallbacks {
+            let other = self.find_cluster(name)?;
+            if other == home || others.contains(&other) {
+                let (client, cluster) = (client.to_owned(), name.clone());
+                return Err(InputError::SameCluster { client, cluster });
+            }
+            others.push(other);
+        }
+        Ok((process, home, others))
+    }
+
     /// Returns the servers that an election concerns: those of the cluster. Fails if the stream is not
     /// there.
     pub(super) fn electors(
@@ -109,11 +146,7 @@ impl World {
         cluster: &str,
         stream: Option<&str>,
     ) -> Result<Vec<ProcId>, InputError> {
-        let Some(at) = self.cluster_index(cluster) else {
-            let known = self.topology.clusters.iter().map(|known| &*known.name);
-            let known = known.collect::<Vec<_>>().join(", ");
-            return Err(InputError::Unknown { what: "cluster", name: cluster.to_owned(), known });
-        };
+        let at = self.find_cluster(cluster)?;
         if let Some(stream) = stream {
             let all = self.streams();
             let here = || all.iter().filter(|view| view.cluster == at && view.group.is_some());
@@ -153,11 +186,17 @@ impl World {
                 pairs.extend(side.iter().flat_map(|a| other.iter().map(|b| (*a, *b))));
             }
         }
+        for (n, side) in sides.iter().enumerate() {
+            for other in sides.iter().skip(n + 1).flatten() {
+                pairs.extend(side.iter().flat_map(|name| self.client_links(name, other)));
+            }
+        }
         Ok(pairs)
     }
 
     /// Returns the pairs of processes between two ends of a link. Each end is a process, or a cluster that
-    /// stands for all its servers.
+    /// stands for all its servers. Between two clusters are also the links of clients that cross from one
+    /// region to the other.
     ///
     /// # Errors
     /// An end does not exist, or both are the same.
@@ -165,9 +204,9 @@ impl World {
         if a == b {
             return Err(InputError::SameEnds(a.to_owned()));
         }
-        let (a, b) = (self.find_all(a)?, self.find_all(b)?);
-        let pairs = a.iter().flat_map(|a| b.iter().map(|b| (*a, *b)));
-        Ok(pairs.filter(|(a, b)| a != b).collect())
+        let (from, to) = (self.find_all(a)?, self.find_all(b)?);
+        let pairs = from.iter().flat_map(|a| to.iter().map(|b| (*a, *b)));
+        Ok(pairs.filter(|(a, b)| a != b).chain(self.client_links(a, b)).collect())
     }
 
     /// Returns a client's process and its behaviour with one setting changed.
@@ -205,6 +244,9 @@ impl World {
             Input::RemoveClient { client } => {
                 let process = self.find("client", client)?;
                 of_kind(client, "client", self.client_spec(process)).map(|_| ())
+            }
+            Input::MoveClient { client, cluster, fallbacks } => {
+                self.destination(client, cluster, fallbacks).map(|_| ())
             }
             Input::SetBehaviour { client, behaviour } => {
                 let process = self.find("client", client)?;

@@ -28,6 +28,14 @@ pub enum Count {
     DeliveredAgain,
     /// Messages that the clients of a consumer acknowledged more than once.
     ProcessedTwice,
+    /// Acknowledged messages that a promoted mirror lacks.
+    LeftBehind,
+    /// Sequences under which a promoted mirror and its former origin have different messages.
+    Diverged,
+    /// Messages that workers finished again after they changed to the consumer of a mirror.
+    Repeated,
+    /// Messages that workers passed over when they changed to the consumer of a mirror.
+    Skipped,
 }
 
 /// Everything about a count.
@@ -41,7 +49,7 @@ struct Row {
 
 impl Count {
     /// All counts, in the order in which they are shown.
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 15] = [
         Self::Published,
         Self::Acknowledged,
         Self::Rejected,
@@ -53,7 +61,14 @@ impl Count {
         Self::StoredTwice,
         Self::DeliveredAgain,
         Self::ProcessedTwice,
+        Self::LeftBehind,
+        Self::Diverged,
+        Self::Repeated,
+        Self::Skipped,
     ];
+    /// The counts of a failover, which are the last of all.
+    pub const FAILOVER: [Self; 4] =
+        [Self::LeftBehind, Self::Diverged, Self::Repeated, Self::Skipped];
 
     const fn row(self) -> Row {
         match self {
@@ -119,6 +134,30 @@ impl Count {
                 label: "Processed twice",
                 meaning: "The workers of one consumer finished the message twice: they sent two acks.",
                 moment: TrackedMessage::second_ack,
+            },
+            Self::LeftBehind => Row {
+                label: "Left behind",
+                meaning: "The origin acknowledged the message, but the promoted mirror does not have it.",
+                moment: |message| {
+                    let (_, since) = message.left_behind.as_deref()?;
+                    message.is_acknowledged().then_some(message.answered.max(*since))
+                },
+            },
+            Self::Diverged => Row {
+                label: "Sequences that differ",
+                meaning: "The origin has this message under a sequence number that the promoted mirror \
+                    uses for another.",
+                moment: |_| None,
+            },
+            Self::Repeated => Row {
+                label: "Repeated by workers",
+                meaning: "Workers finished the message in one stream, and again with their new consumer.",
+                moment: TrackedMessage::repeated_ack,
+            },
+            Self::Skipped => Row {
+                label: "Skipped by workers",
+                meaning: "No worker has finished the message, and their new consumer starts after it.",
+                moment: |message| Some(message.skipped?.1),
             },
         }
     }

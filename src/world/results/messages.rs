@@ -19,6 +19,8 @@ const RECENT: u64 = 10_000;
 pub(super) type MessageId = u64;
 /// A stream: its JetStream (`World::jetstream_of`), and its name.
 pub(super) type StreamKey = (usize, Arc<str>);
+/// A consumer: its stream, and its name.
+pub(super) type ConsumerKey = (StreamKey, Arc<str>);
 
 /// A place in the history of a world.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
@@ -66,10 +68,19 @@ pub(super) struct Promise {
     pub payload: u64,
 }
 
+/// The numbers of a consumer and of its team: the consumers that take over from each other.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Membership {
+    pub team: u32,
+    pub consumer: u32,
+}
+
 /// The ack of a client that has processed a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct ConsumerAck {
-    pub consumer: (StreamKey, Arc<str>),
+    pub consumer: ConsumerKey,
+    /// `None` if the consumer has had no worker.
+    pub membership: Option<Membership>,
     /// The [`digest`] of the delivery's reply subject, until the consumer delivers the message again.
     pub delivery: Option<u64>,
     pub moment: Moment,
@@ -102,6 +113,10 @@ pub struct TrackedMessage {
     /// Acks of duplicates and of batches promise no sequence for this very publish.
     pub(super) promise: Option<Promise>,
     pub(super) acks: Vec<ConsumerAck>,
+    /// The promoted mirror that lacks it, and since when.
+    pub(super) left_behind: Option<Box<(StreamKey, Moment)>>,
+    /// The team that has passed over it, and when.
+    pub(super) skipped: Option<(u32, Moment)>,
 }
 
 /// The messages of a run.
@@ -143,6 +158,14 @@ impl Outcome {
     }
 }
 
+impl ConsumerAck {
+    /// Returns whether the two are for different consumers of one team.
+    fn repeats(&self, other: &Self) -> bool {
+        let both = self.membership.zip(other.membership);
+        both.is_some_and(|(a, b)| a.team == b.team && a.consumer != b.consumer)
+    }
+}
+
 impl TrackedMessage {
     pub(super) fn new(client: Option<Arc<str>>, message: &Message, moment: Moment) -> Self {
         Self {
@@ -159,6 +182,8 @@ impl TrackedMessage {
             payload: digest(&[&message.payload]),
             promise: None,
             acks: Vec::new(),
+            left_behind: None,
+            skipped: None,
         }
     }
 
@@ -178,14 +203,33 @@ impl TrackedMessage {
         }
     }
 
-    /// Returns the first place where a stream stored it that had stored it before.
+    /// Returns the first place where a stream stored it that had stored it before. Two copies do not count:
+    /// they show a duplicate of the origin, or sources that overlap.
     pub(super) fn second_placement(&self) -> Option<&Placement> {
-        first_repeated(self.originals(), |a, b| a.stream == b.stream)
+        first_repeated(self.placements.iter(), |a, b| {
+            a.stream == b.stream && !(a.is_copy && b.is_copy)
+        })
     }
 
     /// Returns the moment at which a consumer's clients acknowledged it for the second time.
     pub(super) fn second_ack(&self) -> Option<Moment> {
-        Some(first_repeated(self.acks.iter(), |a, b| a.consumer == b.consumer)?.moment)
+        Some(
+            first_repeated(self.acks.iter(), |a, b| a.consumer == b.consumer && !a.repeats(b))?
+                .moment,
+        )
+    }
+
+    /// Returns the moment at which a second consumer of a team got an ack for it.
+    pub(super) fn repeated_ack(&self) -> Option<Moment> {
+        Some(first_repeated(self.acks.iter(), ConsumerAck::repeats)?.moment)
+    }
+
+    /// Records that a consumer has passed over it, unless that one or another of its team got an ack for it.
+    pub(super) fn skip(&mut self, by: Membership, moment: Moment) {
+        let mut done = self.acks.iter().filter_map(|ack| ack.membership);
+        if !done.any(|done| done.team == by.team || done.consumer == by.consumer) {
+            self.skipped.get_or_insert((by.team, moment));
+        }
     }
 
     /// Takes over what is known about a message that turns out to be an earlier try of this one.
@@ -197,6 +241,10 @@ impl TrackedMessage {
         self.acks.splice(..0, earlier.acks.iter().cloned());
         self.redeliveries = self.redeliveries.saturating_add(earlier.redeliveries);
         self.redelivered = earlier.redelivered.or(self.redelivered);
+        let lacking = self.left_behind.take().or_else(|| earlier.left_behind.clone());
+        self.left_behind =
+            lacking.filter(|lacking| self.placements.iter().all(|place| place.stream != lacking.0));
+        self.skipped = earlier.skipped.or(self.skipped);
     }
 }
 

@@ -14,6 +14,7 @@
 //! Equal payloads alone do not: two equal publishes that were both acknowledged are two messages.
 
 mod count;
+mod failovers;
 mod faults;
 mod gauges;
 mod messages;
@@ -23,6 +24,7 @@ mod publishes;
 mod record;
 mod series;
 mod subjects;
+mod teams;
 mod whereabouts;
 
 use std::sync::Arc;
@@ -34,6 +36,7 @@ use messages::{MessageId, Messages};
 use series::Buckets;
 
 pub use count::Count;
+pub use failovers::{Divergence, Side};
 pub use faults::FaultSpan;
 pub use messages::{Moment, Outcome, Placement, TrackedMessage};
 pub use outages::Outage;
@@ -56,16 +59,20 @@ pub struct Results {
     pub outages: Vec<Outage>,
     /// The streams that have no leader at the end, while a fault lasts. No client need have noticed.
     pub leaderless: Vec<Arc<str>>,
+    /// True if a mirror was promoted.
+    pub has_promotion: bool,
     messages: Messages,
     lost: Arc<[MessageId]>,
     unreachable: Arc<[MessageId]>,
+    diverged: Arc<[MessageId]>,
     buckets: Buckets,
 }
 
 /// A message that is part of a count.
 #[derive(Debug, Clone, Copy)]
 pub struct Entry<'a> {
-    /// The moment at which it became part of the count. For one that is lost or unreachable, that of its ack.
+    /// The moment at which it became part of the count. For one that is lost, unreachable or differs, that of its
+    /// ack.
     pub moment: Moment,
     /// The message.
     pub message: &'a TrackedMessage,
@@ -88,6 +95,7 @@ impl Results {
         match count {
             Count::Lost => self.lost.len() as u64,
             Count::Unreachable => self.unreachable.len() as u64,
+            Count::Diverged => self.diverged.len() as u64,
             Count::LongestOutage => self.longest_outage().as_nanos(),
             _ => self.messages.total(count),
         }
@@ -104,6 +112,7 @@ impl Results {
         let ids = match count {
             Count::Lost => &self.lost,
             Count::Unreachable => &self.unreachable,
+            Count::Diverged => &self.diverged,
             _ => {
                 let entry = move |message| Some(Entry { moment: count.moment(message)?, message });
                 return Box::new(self.messages.newest_first().filter_map(entry));
@@ -149,6 +158,8 @@ impl World {
         let leaderless = streams.iter().filter(|view| view.leader().is_none());
         Results {
             leaderless: leaderless.map(|view| Arc::clone(view.name)).collect(),
+            has_promotion: !record.failovers.is_empty(),
+            diverged: self.divergences().iter().flat_map(Divergence::messages).collect(),
             start: record.buckets.start(),
             end: Moment::of(self),
             latency: record.buckets.mean_latency(),
@@ -161,12 +172,18 @@ impl World {
         }
     }
 
+    /// Returns the promoted mirrors whose former origins still exist. Costs nothing without a promotion.
+    pub fn divergences(&self) -> Vec<Divergence<'_>> {
+        let Some(record) = &self.record else { return Vec::new() };
+        record.failovers.divergences(self, &record.placements)
+    }
+
     /// Returns the messages that are stored twice. Costs next to nothing.
     pub fn duplicates(&self) -> Vec<Duplicate> {
         let Some(record) = &self.record else { return Vec::new() };
         let duplicate = |message: &TrackedMessage| {
             let stream = &message.second_placement()?.stream;
-            let own = message.originals().filter(|placement| placement.stream == *stream);
+            let own = message.placements.iter().filter(|placement| placement.stream == *stream);
             let current = own.filter(|placement| !record.placements.is_replaced(placement));
             let mut seqs: Vec<u64> = current.map(|placement| placement.id.0).collect();
             seqs.sort_unstable();

@@ -12,7 +12,9 @@ use crate::nats::api::StreamConfig;
 use crate::nats::{Delivery, Message};
 use crate::world::World;
 
-use super::messages::{ConsumerAck, MessageId, Messages, StreamKey, digest};
+use super::messages::{
+    ConsumerAck, ConsumerKey, Membership, MessageId, Messages, StreamKey, digest,
+};
 use super::{Moment, Placement};
 
 /// The messages that the streams have stored, including those removed since.
@@ -30,6 +32,17 @@ impl Placements {
     fn latest(&self, stream: &StreamKey, seq: u64) -> Option<(StoredId, MessageId)> {
         let (id, message) = self.streams.get(stream)?.iter_back_from(&(seq, Time::MAX)).next()?;
         (id.0 == seq).then_some((*id, *message))
+    }
+
+    /// Returns the messages that a stream has stored after a sequence.
+    pub(super) fn after(
+        &self,
+        stream: &StreamKey,
+        seq: u64,
+    ) -> impl Iterator<Item = (StoredId, MessageId)> {
+        let from = (seq.saturating_add(1), Time::ZERO);
+        let later = self.streams.get(stream).into_iter().flat_map(move |all| all.iter_from(&from));
+        later.map(|(id, message)| (*id, *message))
     }
 
     /// Returns whether the stream has used the sequence again, for another message.
@@ -59,10 +72,14 @@ impl Placements {
     pub(super) fn add(&mut self, messages: &mut Messages, id: MessageId, new: Placement) {
         self.point_to(id, &new);
         messages.update(id, |message| {
-            // A stream that has lost a message, and stores it again, has it only once.
+            // A stream that has lost a message, and stores it again, has it only once. So has one that has
+            // removed it, and gets it back from a copy.
             message.placements.retain(|old| {
-                old.stream != new.stream || (old.id.0 < new.id.0 && !self.is_replaced(old))
+                let is_gone =
+                    || self.is_replaced(old) || old.is_removed && !old.is_copy && new.is_copy;
+                old.stream != new.stream || (old.id.0 < new.id.0 && !is_gone())
             });
+            message.left_behind.take_if(|lacking| lacking.0 == new.stream);
             message.placements.reserve_exact(1);
             message.placements.push(new);
         });
@@ -132,6 +149,7 @@ impl Placements {
         &self,
         messages: &mut Messages,
         (cluster, ack): (usize, &Message),
+        membership: impl Fn(&ConsumerKey) -> Option<Membership>,
         moment: Moment,
     ) {
         if !matches!(&*ack.payload, b"" | b"+ACK" | b"+OK") && !ack.payload.starts_with(b"+NXT") {
@@ -140,11 +158,14 @@ impl Placements {
         let Some(parsed) = Delivery::parse(&ack.subject) else { return };
         let Some((stream, id)) = self.delivered(&parsed, cluster) else { return };
         let delivery = Some(digest(&[ack.subject.as_bytes()]));
+        let consumer = (stream.clone(), parsed.consumer);
+        let membership = membership(&consumer);
         messages.update(id, |message| {
-            if message.acks.iter().all(|earlier| earlier.delivery != delivery) {
-                let consumer = (stream.clone(), parsed.consumer);
+            message.skipped.take_if(|(team, _)| membership.is_some_and(|own| own.team == *team));
+            // The consumer of a mirror can have the same reply subjects as that of its origin.
+            if message.acks.iter().all(|old| old.delivery != delivery || old.consumer != consumer) {
                 message.acks.reserve_exact(1);
-                message.acks.push(ConsumerAck { consumer, delivery, moment });
+                message.acks.push(ConsumerAck { consumer, membership, delivery, moment });
             }
         });
     }

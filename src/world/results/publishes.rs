@@ -53,6 +53,8 @@ struct Attempt {
     batch: Option<u64>,
     /// True while the client waits for an answer.
     is_awaited: bool,
+    /// True if the streams of several clusters take its subject: another may store it after the first ack.
+    is_shared: bool,
     /// The stream that has stored it.
     stored_in: Option<StreamKey>,
     /// An equal message that the client sent next, while it waited: a retry, if no answer comes.
@@ -135,6 +137,7 @@ impl Publishes {
             is_awaited: message.reply.is_some()
                 && !config.no_ack
                 && (batch.is_none() || commit.is_some()),
+            is_shared: self.subjects.is_shared(&message.subject),
             stored_in: None,
             repeated_as: None,
         };
@@ -238,6 +241,9 @@ impl Publishes {
         let waits = |attempt: &Attempt| attempt.is_awaited || attempt.batch.is_some();
         let key = self.linked(&link).find(|(_, one)| one.client == client && waits(one))?.0.clone();
         let attempt = self.attempts.remove(&key)?;
+        if attempt.is_shared && attempt.batch.is_none() {
+            self.attempts.insert(key, Attempt { is_awaited: false, ..attempt.clone() });
+        }
         let Answer::Stream(ack) = answer else {
             self.fail(messages, &attempt, Outcome::Rejected("no responders".into()), moment);
             return None;

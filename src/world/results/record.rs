@@ -3,18 +3,21 @@
 
 use std::sync::Arc;
 
+use crate::client::{self, Call};
 use crate::jetstream::stream::Publication;
 use crate::kernel::{DropReason, EventId, OneShotFault, ProcId, Time};
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{self, Frame};
 use crate::world::{Event, EventKind, Input, Note, World};
 
+use super::failovers::Failovers;
 use super::faults::FaultSpans;
 use super::gauges::Gauges;
 use super::messages::{Messages, StreamKey};
 use super::placements::Placements;
 use super::publishes::Publishes;
 use super::series::Buckets;
+use super::teams::Teams;
 use super::{Moment, Placement, TrackedMessage};
 
 /// Everything that the results of a world are computed from.
@@ -25,6 +28,8 @@ pub(in crate::world) struct Record {
     pub(super) placements: Placements,
     pub(super) buckets: Buckets,
     pub(super) faults: FaultSpans,
+    pub(super) failovers: Failovers,
+    teams: Teams,
     /// True if a server has ever gone down. Until then, none can have lost a message.
     pub(super) has_crashed: bool,
     /// The number of the next event to read.
@@ -94,7 +99,13 @@ impl Record {
         match &event.kind {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
                 if message.subject.starts_with("$JS.ACK.") {
-                    return placements.read_ack(messages, (jetstream(), message), moment);
+                    let membership = |consumer: &_| self.teams.membership(consumer);
+                    return placements.read_ack(
+                        messages,
+                        (jetstream(), message),
+                        membership,
+                        moment,
+                    );
                 }
                 let is_twin = event.cause.is_some_and(|cause| self.twins.contains(&cause));
                 self.twins.retain(|set| Some(*set) != event.cause);
@@ -124,8 +135,29 @@ impl Record {
             }
             EventKind::OneShotSet { one_shot: OneShotFault::Twice } => self.twins.push(event.id),
             EventKind::Note(Note::Server(note)) => self.read_note(world, place, note),
+            EventKind::Note(Note::Client(note)) => self.read_work(world, place, note),
             _ => {}
         }
+    }
+
+    /// Reads a note of a client, in case it is a worker that turns to its consumer.
+    fn read_work(&mut self, world: &World, client: ProcId, note: &client::Note) {
+        let is_own = |op| world.client(client).and_then(|one| one.op(op)).is_some_and(|op| op.own);
+        let (stream, consumer, seq): (Arc<str>, Arc<str>, _) = match note {
+            client::Note::WorkStarted { task, .. } => {
+                (Arc::clone(&task.stream), Arc::clone(&task.consumer), Some(task.seq))
+            }
+            client::Note::OpStarted { op, call } => match &**call {
+                Call::Next { stream, consumer, .. } if is_own(*op) => {
+                    (stream.as_str().into(), consumer.as_str().into(), None)
+                }
+                _ => return,
+            },
+            _ => return,
+        };
+        let Self { messages, placements, failovers, teams, .. } = self;
+        let key = ((world.jetstream_of(client), stream), consumer);
+        teams.read_work((world, messages, placements, failovers), (client, key), seq);
     }
 
     fn read_note(&mut self, world: &World, server: ProcId, note: &server::Note) {
@@ -136,7 +168,15 @@ impl Record {
         | server::Note::StreamDeleted { stream, .. } = note
         {
             let assigned = world.server(server).and_then(|server| server.assignments().get(stream));
-            self.publishes.subjects.set(key(stream), assigned.map(|assigned| &assigned.config));
+            let config = assigned.map(|assigned| &assigned.config);
+            let before = self.publishes.subjects.set(key(stream), config);
+            if let Some(mirror) = before.as_ref().and_then(|before| before.mirror.as_ref())
+                && let Some(hosted) = world.server(server).and_then(|server| server.stream(stream))
+                && hosted.stream.config().mirror.is_none()
+            {
+                let record = (world, &mut self.messages, &self.placements);
+                self.failovers.promote(record, (key(stream), &hosted.stream), mirror);
+            }
         }
         match note {
             server::Note::Stored { stream, seq, publication, .. }
@@ -182,6 +222,10 @@ impl Record {
             });
         // With interest retention, a message that no consumer wants is removed at once.
         let (is_copy, is_removed) = (original.is_some(), !publication.wanted);
+        if let Some(hosted) = hosted.filter(|_| !is_removed) {
+            let (stream, subject) = ((&stream, &hosted.stream), &*publication.message.subject);
+            self.failovers.stored((world, &mut self.messages), stream, (message, subject));
+        }
         self.placements.add(
             &mut self.messages,
             message,

@@ -14,13 +14,17 @@ use super::messages::StreamKey;
 pub(super) struct Subjects(Arc<BTreeMap<StreamKey, Arc<StreamConfig>>>);
 
 impl Subjects {
-    /// Records the configuration of a stream; `None` if it is deleted.
-    pub(super) fn set(&mut self, stream: StreamKey, config: Option<&Arc<StreamConfig>>) {
+    /// Records the configuration of a stream; `None` if it is deleted. Returns the one before.
+    pub(super) fn set(
+        &mut self,
+        stream: StreamKey,
+        config: Option<&Arc<StreamConfig>>,
+    ) -> Option<Arc<StreamConfig>> {
         let streams = Arc::make_mut(&mut self.0);
         match config {
             Some(config) => streams.insert(stream, Arc::clone(config)),
             None => streams.remove(&stream),
-        };
+        }
     }
 
     /// Returns the stream that a subject belongs to; the one in this cluster if there are several.
@@ -29,18 +33,27 @@ impl Subjects {
         cluster: usize,
         subject: &str,
     ) -> Option<(&Arc<str>, &StreamConfig)> {
+        let nearest = self.taking(subject).min_by_key(|((other, _), _)| *other != cluster);
+        nearest.map(|((_, name), config)| (name, &**config))
+    }
+
+    /// Returns whether the streams of several clusters take a subject.
+    pub(super) fn is_shared(&self, subject: &str) -> bool {
+        self.taking(subject).nth(1).is_some()
+    }
+
+    /// Returns the streams that take a subject.
+    fn taking(&self, subject: &str) -> impl Iterator<Item = (&StreamKey, &Arc<StreamConfig>)> {
         let subject = match subject.strip_prefix("$JS.") {
             // A bucket in another domain is written through that domain's API.
-            Some(rest) => Some(rest.split_once(".API.")?.1).filter(|own| own.starts_with('$'))?,
-            None if subject.starts_with("_INBOX.") || subject.starts_with("$SYS.") => return None,
-            None => subject,
+            Some(rest) => {
+                rest.split_once(".API.").map(|(_, own)| own).filter(|own| own.starts_with('$'))
+            }
+            None if subject.starts_with("_INBOX.") || subject.starts_with("$SYS.") => None,
+            None => Some(subject),
         };
-        let taking = self
-            .0
-            .iter()
-            .filter(|(_, config)| config.subjects.iter().any(|own| matches(own, subject)));
-        taking
-            .min_by_key(|((other, _), _)| *other != cluster)
-            .map(|((_, name), config)| (name, &**config))
+        self.0.iter().filter(move |(_, config)| {
+            subject.is_some_and(|subject| config.subjects.iter().any(|own| matches(own, subject)))
+        })
     }
 }

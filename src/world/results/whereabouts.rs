@@ -108,7 +108,11 @@ pub(super) fn missing(world: &World, record: &Record) -> (Vec<MessageId>, Vec<Me
 /// Returns whether a message was acknowledged as stored, and its stream has not removed it on purpose.
 fn should_exist(message: &TrackedMessage) -> bool {
     let was_stored = message.promise.is_some() || !message.placements.is_empty();
-    let is_removed = message.originals().any(|placement| placement.is_removed);
+    // After a failback, copies have taken the place of the original.
+    let is_removed = match message.originals().next() {
+        Some(_) => message.originals().any(|placement| placement.is_removed),
+        None => message.placements.iter().any(|placement| placement.is_removed),
+    };
     message.is_acknowledged() && was_stored && !is_removed
 }
 

@@ -13,7 +13,7 @@ use windtunnel::nats::protocol::ClientOp;
 use windtunnel::nats::subject::matches;
 use windtunnel::server::{self, Frame};
 use windtunnel::world::results::{Count, Results};
-use windtunnel::world::{EventKind, Note, World};
+use windtunnel::world::{EventKind, Note, StreamView, World};
 
 use outages::{Outage, outages};
 use work::Work;
@@ -149,6 +149,12 @@ impl Recount {
             streams: lasting().map(|config| config.name.clone()).collect(),
             outages: outages(world, stream_of),
         };
+        let is_mirror =
+            |view: &StreamView<'_>| view.config().is_some_and(|own| own.mirror.is_some());
+        let has_promotion = views
+            .iter()
+            .filter(|view| is_mirror(view))
+            .any(|view| world.stream(view.cluster, view.name).is_none_or(|now| !is_mirror(&now)));
         let work = Work::of(world);
         for (payload, subject) in &told.sent {
             let own = || {
@@ -166,6 +172,9 @@ impl Recount {
             };
             know(Count::Published, true);
             know(Count::Unreachable, false);
+            if !has_promotion {
+                Count::FAILOVER.into_iter().for_each(|count| know(count, false));
+            }
             if let Some(is_again) = work.is_delivered_again(payload) {
                 know(Count::DeliveredAgain, is_again);
             }

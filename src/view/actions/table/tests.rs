@@ -60,6 +60,10 @@ fn every_action_works_with_the_values_its_form_has() {
     let mut working = orders.clone();
     run(&mut working, "app add worker --stream ORDERS");
     let worker = Entity::App(working.process("worker-1").unwrap());
+    let mut regions = world(scenes::two_regions());
+    run(&mut regions, "pub orders.new first -J");
+    run(&mut regions, "consumer add ORDERS workers --defaults");
+    let web = Entity::App(regions.process("web").unwrap());
     let mut done: Vec<MenuAction> = Vec::new();
     for (world, entity) in [
         (&orders, Entity::Cluster(0)),
@@ -69,6 +73,8 @@ fn every_action_works_with_the_values_its_form_has() {
         (&orders, consumer.clone()),
         (&orders, app),
         (&working, worker),
+        (&regions, web),
+        (&regions, consumer.clone()),
         (&config, stream("KV_config")),
         (&config, message("KV_config", 3)),
         (&assets, stream("OBJ_assets")),

@@ -58,7 +58,13 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             else {
                 return None;
             };
-            template(44, "connected|{} is connected to {} now", &[me, Word::Who(*server)])
+            let (world, words) = (cx.names().world(), [me, Word::Who(*server)]);
+            match world.home_of(*server) == world.home_of(by) {
+                true => template(44, "connected|{} is connected to {} now", &words),
+                false => {
+                    template(80, "falls back|{} is connected to {} now, in another region", &words)
+                }
+            }
         }
         Note::KvAppEvent { event, text } => turns(cx, *event, text),
         Note::WorkStarted { task, .. } => {

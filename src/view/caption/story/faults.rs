@@ -7,10 +7,20 @@ use crate::world::{self, NodeInput};
 
 use super::call::has_restarted;
 use super::words::Word;
-use super::{Context, Template, app_start, template, warning};
+use super::{Context, Template, app_start, divergence, template, warning};
 
 pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     let (me, place) = (Word::Me, cx.event.place);
+    // A stream without replicas is back with its server; the others need an election.
+    if matches!(cx.event.kind, EventKind::Started)
+        && let Some(server) = cx.names().world().server(place)
+        && let Some(story) = server
+            .streams()
+            .filter(|(_, hosted)| hosted.group.is_none())
+            .find_map(|(name, _)| divergence::returns(cx, name))
+    {
+        return Some(story);
+    }
     match &cx.event.kind {
         EventKind::Crashed { .. } => match (cx.alike().len(), cx.names().world().client(place)) {
             (_, None) if is_shut_down(cx) => {
@@ -18,7 +28,14 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             }
             (2.., _) if are_all(cx) => {
                 let cluster = Word::Cluster(cx.cluster());
-                warning(95, "all crash|All servers of {} crash", &[cluster])
+                match leaves_apps_behind(cx) {
+                    true => warning(
+                        95,
+                        "all crash|All servers of {} crash. Its apps keep running",
+                        &[cluster],
+                    ),
+                    false => warning(95, "all crash|All servers of {} crash", &[cluster]),
+                }
             }
             (2.., _) => warning(95, "crash|{} crash", &[Word::Alike]),
             (_, Some(client)) => app_crashes(cx, client),
@@ -27,6 +44,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         EventKind::Input(NodeInput::Stop) => {
             template(74, "shutdown|{} is shutting down, and first hands over what it leads", &[me])
         }
+        EventKind::Input(NodeInput::Servers(servers)) => moves(cx, servers),
         EventKind::Started => match cx.alike().len() {
             2.. if are_all(cx) => {
                 let cluster = Word::Cluster(cx.cluster());
@@ -100,6 +118,24 @@ fn are_all(cx: &Context<'_>) -> bool {
     let (world, cluster, alike) = (cx.names().world(), cx.cluster(), cx.alike());
     let mut servers = world.servers();
     servers.all(|(id, ..)| world.cluster_of(id) != Some(cluster) || alike.contains(&id))
+}
+
+/// Returns whether the cluster has apps that could move to another one.
+fn leaves_apps_behind(cx: &Context<'_>) -> bool {
+    let world = cx.names().world();
+    let mut homes = world.clients().map(|(id, ..)| world.home_of(id));
+    world.topology().clusters.len() > 1 && homes.any(|home| home == Some(cx.cluster()))
+}
+
+/// Returns the story of an app that gets these servers. It outweighs the faults that its new links inherit.
+fn moves<'a>(cx: &Context<'a>, servers: &[ProcId]) -> Option<Template<'a>> {
+    let cluster = |server: Option<&ProcId>| cx.names().world().home_of(*server?);
+    let (home, last) = (cluster(servers.first())?, cluster(servers.last())?);
+    let words = [Word::Me, Word::Cluster(home), Word::Cluster(last)];
+    match home == last {
+        true => template(91, "{} moves|{} moves to {}", &words),
+        false => template(91, "fallback|{} runs in {}, and can fall back on {}", &words),
+    }
 }
 
 fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>> {

@@ -12,6 +12,7 @@ mod app_start;
 mod call;
 mod call_result;
 mod consumer;
+mod divergence;
 mod duplicate;
 mod election;
 mod faults;

@@ -19,7 +19,7 @@ use super::election::{elects, stream_of};
 use super::nouns::noun;
 use super::unanswered::written;
 use super::words::Word;
-use super::{Context, Template, consumer, duplicate, stored_twice, template, unanswered, warning};
+use super::{Context, Template, consumer, divergence, duplicate, stored_twice, template, unanswered, warning};
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
     let me = Word::Me;
@@ -28,9 +28,11 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::Sourcing { stream, origin, kind, what } => {
             consumer::sourcing(cx, stream, origin, *kind, what)
         }
+        Note::Elected { group, .. } => stream_of(cx, group)
+            .and_then(|stream| divergence::returns(cx, stream))
+            .or_else(|| elects(cx, note)),
         Note::Campaigned { .. }
         | Note::Voted { .. }
-        | Note::Elected { .. }
         | Note::LostLeadership { .. }
         | Note::QuorumLost { .. } => elects(cx, note),
         Note::StreamCreated { stream } if is_only_copy(cx, stream) => {
@@ -116,6 +118,9 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
 /// Returns the story of a stored message.
 fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Template<'a>> {
     let message = cx.message(stream, seq)?;
+    if let Some(story) = divergence::stored(cx, stream, &message.subject, seq) {
+        return Some(story);
+    }
     let copies = cx.view(stream)?.replicas.len() as u64;
     let (of, revision) = (cx.stream(stream), Word::Number(seq));
     let majority = [Word::Spelled(copies / 2 + 1), Word::Spelled(copies)];

@@ -3,6 +3,7 @@
 mod actions;
 mod apps;
 mod buckets;
+mod failover;
 mod labels;
 mod lessons;
 mod long_run;

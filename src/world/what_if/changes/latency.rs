@@ -57,6 +57,12 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
                 let link = access(topology, visitor, app);
                 inputs.extend(link);
             }
+            Some(Input::MoveClient { client, cluster, .. }) => {
+                let known = topology.clients.iter().find(|app| app.name == *client);
+                let app =
+                    ClientSpec::new(client, cluster, known.map(|app| app.role).unwrap_or_default());
+                inputs.extend(access(topology, visitor, &app));
+            }
             Some(Input::Link { a, b, spec }) => {
                 if let Some(new) = changed(visitor, ends(topology, a, b), Some(action), *spec) {
                     *spec = new;

@@ -48,7 +48,8 @@ impl Plan {
             let domain = call.domain().or_else(|| api_subject(call)?.0);
             let named =
                 clusters.iter().find(|one| domain.is_some() && one.domain.as_deref() == domain);
-            if let Some(cluster) = named.map(|cluster| &cluster.name).or_else(|| homes.get(client))
+            if let Some(cluster) =
+                named.map(|cluster| &cluster.name).or_else(|| home(&homes, client, action))
             {
                 visit(Place { action, client, cluster }, call);
             }
@@ -71,7 +72,7 @@ impl Plan {
         let mut originals: BTreeMap<String, Behaviour> = BTreeMap::new();
         let mut visit = |action, client: &str, behaviour: &mut Behaviour| {
             let original = behaviour.clone();
-            if let Some(cluster) = homes.get(client) {
+            if let Some(cluster) = home(&homes, client, action) {
                 visit(Place { action, client, cluster }, behaviour);
             }
             original
@@ -104,15 +105,29 @@ impl Plan {
         }
     }
 
-    /// Returns the cluster of each client.
-    fn homes(&self) -> BTreeMap<String, String> {
-        let added = self.inputs.iter().flatten().filter_map(|input| match input {
-            Input::AddClient(spec) => Some(spec),
+    /// Returns the clusters that the clients are in, in the order in which they get there.
+    fn homes(&self) -> Vec<Home> {
+        let first = |spec: &ClientSpec| (None, spec.name.clone(), spec.cluster.clone());
+        let inputs = self.inputs.iter().enumerate();
+        let inputs = inputs.flat_map(|(action, all)| all.iter().map(move |input| (action, input)));
+        let later = inputs.filter_map(|(action, input)| match input {
+            Input::AddClient(spec) => Some(first(spec)),
+            Input::MoveClient { client, cluster, .. } => {
+                Some((Some(action), client.clone(), cluster.clone()))
+            }
             _ => None,
         });
-        let all = self.topology.clients.iter().chain(added);
-        all.map(|spec| (spec.name.clone(), spec.cluster.clone())).collect()
+        self.topology.clients.iter().map(first).chain(later).collect()
     }
+}
+
+/// The index of the input that moves a client, if it is not there from its start; the client; its cluster.
+type Home = (Option<usize>, String, String);
+
+/// Returns the cluster that a client is in at an input.
+fn home<'a>(homes: &'a [Home], client: &str, action: Option<usize>) -> Option<&'a String> {
+    let last = homes.iter().rfind(|(since, name, _)| *since <= action && name == client);
+    last.map(|(.., cluster)| cluster)
 }
 
 /// Returns the domain and the endpoint of a call to the JetStream API, such as `STREAM.CREATE.ORDERS`.

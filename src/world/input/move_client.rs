@@ -1,0 +1,116 @@
+//! Clients and regions: a client runs in one cluster's region, its *home*, and may know the servers of others.
+//!
+//! Its links to those cross the same distance as the links between the regions' servers, and share their
+//! faults.
+
+use std::sync::Arc;
+
+use crate::kernel::{EventId, Link, LinkSpec, ProcId, Span};
+use crate::world::{NodeInput, World};
+
+/// The link to a region whose servers have none to those of the client's home.
+const DISTANT: LinkSpec = LinkSpec::latency(Span::millis(50));
+
+impl World {
+    /// Returns the index in the topology of the cluster in whose region a process runs. A client may be
+    /// connected to another: see [`Self::cluster_of`].
+    pub fn home_of(&self, process: ProcId) -> Option<usize> {
+        self.clusters.get(process.0 as usize).copied()
+    }
+
+    /// Returns the clusters other than its home whose servers a client knows, in the order in which it tries
+    /// them.
+    pub fn fallbacks_of(&self, process: ProcId) -> Vec<usize> {
+        let far = self.far_servers(process);
+        let mut clusters: Vec<usize> = far.filter_map(|server| self.home_of(server)).collect();
+        clusters.dedup();
+        clusters
+    }
+
+    /// Returns the servers that a client knows outside its home.
+    fn far_servers(&self, process: ProcId) -> impl Iterator<Item = ProcId> {
+        let known = self.client(process).into_iter().flat_map(|one| one.connection().servers());
+        known.copied().filter(move |server| self.home_of(*server) != self.home_of(process))
+    }
+
+    /// Returns the pairs of a client in the region of one of two clusters and a server that it knows in the
+    /// other, each with the end in `from` first. There are none unless both names are those of clusters.
+    pub(super) fn client_links(&self, from: &str, to: &str) -> Vec<(ProcId, ProcId)> {
+        let cluster = |name| self.cluster_index(name).filter(|_| self.process(name).is_none());
+        let (Some(from), Some(to)) = (cluster(from), cluster(to)) else { return Vec::new() };
+        let both_ways =
+            |id| self.far_servers(id).flat_map(move |server| [(id, server), (server, id)]);
+        let pairs = self.clients().flat_map(|(id, ..)| both_ways(id));
+        pairs
+            .filter(|(a, b)| self.home_of(*a) == Some(from) && self.home_of(*b) == Some(to))
+            .collect()
+    }
+
+    /// Moves a client to the region of a cluster, and gives it the servers of that and of the fallbacks.
+    pub(super) fn move_client(
+        &mut self,
+        client: ProcId,
+        home: usize,
+        fallbacks: &[usize],
+    ) -> EventId {
+        let mut servers: Vec<ProcId> = self.processes_of(home).collect();
+        let connected = self.client(client).and_then(|client| client.connection().connected_to());
+        // It keeps a connection that it has there.
+        let first = servers.iter().position(|server| Some(*server) == connected).unwrap_or(0);
+        servers.rotate_left(first);
+        let far: Vec<ProcId> = fallbacks.iter().flat_map(|far| self.processes_of(*far)).collect();
+
+        let has_moved = self.home_of(client) != Some(home);
+        let was_far: Vec<ProcId> = self.far_servers(client).collect();
+        for &server in was_far.iter().filter(|server| has_moved || !far.contains(server)) {
+            if self.sim.link(client, server).is_some_and(Link::is_faulty) {
+                self.sim.heal(client, server);
+            }
+        }
+        for &server in far.iter().filter(|server| has_moved || !was_far.contains(server)) {
+            self.link_across(client, home, server);
+        }
+        if has_moved {
+            self.settle_client(client, home);
+        }
+        servers.extend(far);
+        self.sim.input(client, NodeInput::Servers(servers))
+    }
+
+    /// Makes a cluster the home of a client.
+    fn settle_client(&mut self, client: ProcId, home: usize) {
+        let Some(cluster) = self.topology.clusters.get(home) else { return };
+        let (cluster, access, name) =
+            (cluster.name.clone(), cluster.access, self.name(client).to_owned());
+        for server in self.processes_of(home).collect::<Vec<_>>() {
+            self.sim.prepare_link(client, server, access);
+        }
+        if let Some(place) = Arc::make_mut(&mut self.clusters).get_mut(client.0 as usize) {
+            *place = home;
+        }
+        let specs = &mut Arc::make_mut(&mut self.topology).clients;
+        if let Some(spec) = specs.iter_mut().find(|spec| spec.name == name) {
+            (spec.cluster, spec.server) = (cluster, None);
+        }
+    }
+
+    /// Gives the link from a client to a server in another region the properties of the links from the servers
+    /// of its home to that server, and the faults that all of these have.
+    fn link_across(&mut self, client: ProcId, home: usize, server: ProcId) {
+        let link = |near: ProcId| Some((near, self.sim.link(near, server)?.clone()));
+        let links: Vec<(ProcId, Link)> = self.processes_of(home).filter_map(link).collect();
+        self.sim.prepare_link(client, server, links.first().map_or(DISTANT, |(_, link)| link.spec));
+        if links.is_empty() {
+            return;
+        }
+        if links.iter().all(|(_, link)| link.cut) {
+            self.sim.cut(client, server);
+        }
+        if links.iter().all(|(near, link)| link.blocked[usize::from(*near > server)]) {
+            self.sim.block(client, server);
+        }
+        if links.iter().all(|(near, link)| link.blocked[usize::from(server > *near)]) {
+            self.sim.block(server, client);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! Promoted mirrors: the acknowledged messages that they lack, and the sequences under which they and their
+//! origins have different messages.
+
+use std::sync::Arc;
+
+use crate::jetstream::stream::Stream;
+use crate::kernel::Time;
+use crate::nats::api::StreamSource;
+use crate::nats::subject::matches;
+use crate::world::World;
+
+use super::Moment;
+use super::messages::{MessageId, Messages, StreamKey};
+use super::placements::Placements;
+
+/// The promotion of a mirror.
+#[derive(Debug, Clone)]
+struct Failover {
+    origin: StreamKey,
+    promoted: StreamKey,
+    /// The creation times of the two, which tell them from later streams of the same names.
+    created: [Option<Time>; 2],
+    /// The last sequence that the mirror copied.
+    shared: u64,
+}
+
+/// The promotions of a run, oldest first.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Failovers(Arc<Vec<Failover>>);
+
+/// One of the two streams of a [`Divergence`].
+#[derive(Debug, Clone)]
+pub struct Side<'a> {
+    /// The index of its cluster in the topology.
+    pub cluster: usize,
+    /// Its name.
+    pub name: &'a Arc<str>,
+    key: &'a StreamKey,
+    /// Its best replica.
+    pub stream: &'a Stream,
+}
+
+/// A promoted mirror and its former origin, which assign their sequences independently.
+#[derive(Debug, Clone)]
+pub struct Divergence<'a> {
+    /// The former origin.
+    pub origin: Side<'a>,
+    /// The promoted mirror.
+    pub promoted: Side<'a>,
+    shared: u64,
+    placements: &'a Placements,
+}
+
+impl<'a> Divergence<'a> {
+    /// Returns the other one of the two streams, if this is one of them.
+    pub fn other(&self, cluster: usize, stream: &str) -> Option<&Side<'a>> {
+        let is_it = |side: &Side<'_>| side.cluster == cluster && **side.name == *stream;
+        let mut pairs =
+            [(&self.origin, &self.promoted), (&self.promoted, &self.origin)].into_iter();
+        pairs.find(|(own, _)| is_it(own)).map(|(_, other)| other)
+    }
+
+    /// Returns whether both streams have a message under a sequence, and not the same one.
+    pub fn differs(&self, seq: u64) -> bool {
+        let [origin, promoted] = [&self.origin, &self.promoted].map(|side| self.message(side, seq));
+        seq > self.shared && origin.zip(promoted).is_some_and(|(one, other)| one != other)
+    }
+
+    /// Returns the sequences that differ, in order.
+    pub fn seqs(&self) -> impl Iterator<Item = u64> {
+        let last = self.promoted.stream.store().last_seq();
+        let later = self.origin.stream.store().iter_from(self.shared.saturating_add(1));
+        let seqs = later.map(|message| message.seq).take_while(move |seq| *seq <= last);
+        seqs.filter(|seq| self.differs(*seq))
+    }
+
+    /// Returns the messages that the origin has under the sequences that differ.
+    pub(super) fn messages(&self) -> impl Iterator<Item = MessageId> {
+        self.seqs().filter_map(|seq| self.message(&self.origin, seq))
+    }
+
+    fn message(&self, side: &Side<'_>, seq: u64) -> Option<MessageId> {
+        self.placements.get(side.key, (seq, side.stream.store().get(seq)?.at))
+    }
+}
+
+/// Returns the best replica of a stream.
+pub(super) fn replica<'a>(world: &'a World, (jetstream, name): &StreamKey) -> Option<&'a Stream> {
+    Some(world.stream(*jetstream, name)?.best()?.stream)
+}
+
+/// Returns whether a mirror with this configuration copies a message.
+fn is_wanted(mirror: &StreamSource, seq: u64, subject: &str) -> bool {
+    let transforms = mirror.subject_transforms.iter().map(|transform| &transform.src);
+    let filters: Vec<&String> =
+        transforms.chain([&mirror.filter_subject]).filter(|filter| !filter.is_empty()).collect();
+    seq >= mirror.opt_start_seq
+        && (filters.is_empty() || filters.iter().any(|filter| matches(filter, subject)))
+}
+
+/// Records that a promoted stream lacks a message, unless it has stored it.
+fn leave_behind(messages: &mut Messages, id: MessageId, promoted: &StreamKey, moment: Moment) {
+    messages.update(id, |message| {
+        if message.placements.iter().all(|placement| placement.stream != *promoted) {
+            message.left_behind = Some(Box::new((promoted.clone(), moment)));
+        }
+    });
+}
+
+impl Failovers {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns the streams that a stream mirrored before it was promoted.
+    pub(super) fn origins_of(&self, stream: &StreamKey) -> impl Iterator<Item = &StreamKey> {
+        let own = self.0.iter().filter(move |failover| failover.promoted == *stream);
+        own.map(|failover| &failover.origin)
+    }
+
+    /// Records that a replica of a stream is no longer this mirror, if it is the first one.
+    pub(super) fn promote(
+        &mut self,
+        (world, messages, placements): (&World, &mut Messages, &Placements),
+        (promoted, stream): (StreamKey, &Stream),
+        mirror: &StreamSource,
+    ) {
+        let created = Some(stream.created());
+        let is_known =
+            self.0.iter().any(|one| one.promoted == promoted && one.created[1] == created);
+        let Some(jetstream) = world.origin_jetstream(promoted.0, mirror).filter(|_| !is_known)
+        else {
+            return;
+        };
+        let origin: StreamKey = (jetstream, mirror.name.as_str().into());
+        let (shared, moment) = (stream.store().last_seq(), Moment::of(world));
+        // The record, not the origin, says what is missing: the origin's disks may be lost.
+        for (id, message) in placements.after(&origin, shared) {
+            let is_missing = messages.get(message).is_some_and(|message| {
+                let mut places = message.placements.iter();
+                is_wanted(mirror, id.0, &message.subject)
+                    && places.any(|at| at.stream == origin && at.id == id && !at.is_removed)
+            });
+            if is_missing {
+                leave_behind(messages, message, &promoted, moment);
+            }
+        }
+        let created = [replica(world, &origin).map(Stream::created), created];
+        Arc::make_mut(&mut self.0).push(Failover { origin, promoted, created, shared });
+    }
+
+    /// Records that a replica has stored a publish. If it belongs to a former origin that was not fenced, a
+    /// promoted stream that takes the same subject may never get the message.
+    pub(super) fn stored(
+        &self,
+        (world, messages): (&World, &mut Messages),
+        (key, stream): (&StreamKey, &Stream),
+        (id, subject): (MessageId, &str),
+    ) {
+        let is_origin =
+            |one: &&Failover| one.origin == *key && one.created[0] == Some(stream.created());
+        for failover in self.0.iter().filter(is_origin) {
+            let takes_it = replica(world, &failover.promoted).is_some_and(|promoted| {
+                failover.created[1] == Some(promoted.created())
+                    && promoted.config().subjects.iter().any(|own| matches(own, subject))
+            });
+            if takes_it {
+                leave_behind(messages, id, &failover.promoted, Moment::of(world));
+            }
+        }
+    }
+
+    /// Returns the failovers whose two streams still exist.
+    pub(super) fn divergences<'a>(
+        &'a self,
+        world: &'a World,
+        placements: &'a Placements,
+    ) -> Vec<Divergence<'a>> {
+        let side = |key: &'a StreamKey, created: Option<Time>| {
+            let view = world.stream(key.0, &key.1)?;
+            let stream = Some(view.best()?.stream).filter(|one| Some(one.created()) == created)?;
+            Some(Side { cluster: view.cluster, name: view.name, key, stream })
+        };
+        let of = |Failover { origin, promoted, created, shared }: &'a Failover| {
+            let (origin, promoted) = (side(origin, created[0])?, side(promoted, created[1])?);
+            Some(Divergence { origin, promoted, shared: *shared, placements })
+        };
+        self.0.iter().filter_map(of).collect()
+    }
+}

@@ -1,0 +1,119 @@
+//! Workers that continue on a mirror. Consumers are not mirrored, so the new one knows nothing of the old one's
+//! acks: it delivers messages that are done, or starts after some that are not.
+//!
+//! The consumers that take over from each other are a *team*. A consumer joins the team of another
+//!
+//! - when a worker changes from that one to it, and one of the two streams is or was a mirror of the other;
+//! - when its first worker comes, and it has the name of a consumer of its promoted stream's former origin.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::jetstream::consumer::Consumer;
+use crate::kernel::{ProcId, ProcState, Time};
+use crate::world::World;
+
+use super::Moment;
+use super::failovers::{Failovers, replica};
+use super::messages::{ConsumerKey, Membership, Messages, StreamKey};
+use super::placements::Placements;
+
+/// A consumer that has had a worker.
+#[derive(Debug, Clone, Copy)]
+struct Member {
+    membership: Membership,
+    /// Its creation time, which tells it from a later one of the same name.
+    created: Time,
+    /// The sequence at which its team began.
+    start: u64,
+}
+
+/// The consumers of workers. They change rarely, so clones share them.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Teams {
+    members: Arc<BTreeMap<ConsumerKey, Member>>,
+    /// The consumer that each worker had last.
+    last: Arc<BTreeMap<ProcId, (ConsumerKey, Member)>>,
+    /// The number of the next member.
+    next: u32,
+}
+
+/// Returns the latest state of a consumer on a running server.
+fn running<'a>(
+    world: &'a World,
+    ((jetstream, stream), name): &ConsumerKey,
+) -> Option<&'a Consumer> {
+    let up = world
+        .servers()
+        .filter(|(id, state, _)| *state == ProcState::Up && world.jetstream_of(*id) == *jetstream);
+    let hosted = up.filter_map(|(.., server)| server.stream(stream)?.consumers.get(name));
+    hosted.max_by_key(|one| (one.consumer.created(), one.leading)).map(|one| &one.consumer)
+}
+
+/// Returns whether a stream is or was a mirror of another.
+fn mirrors(world: &World, failovers: &Failovers, stream: &StreamKey, origin: &StreamKey) -> bool {
+    let mirror = replica(world, stream).and_then(|stream| stream.config().mirror.as_ref());
+    failovers.origins_of(stream).any(|former| former == origin)
+        || mirror.is_some_and(|mirror| {
+            *mirror.name == *origin.1 && world.origin_jetstream(stream.0, mirror) == Some(origin.0)
+        })
+}
+
+impl Teams {
+    /// Returns the place of a consumer in its team, if it has had a worker.
+    pub(super) fn membership(&self, consumer: &ConsumerKey) -> Option<Membership> {
+        self.members.get(consumer).map(|member| member.membership)
+    }
+
+    /// Records that a worker asks a consumer for messages, or works on this sequence from it.
+    pub(super) fn read_work(
+        &mut self,
+        (world, messages, placements, failovers): (&World, &mut Messages, &Placements, &Failovers),
+        (worker, key): (ProcId, ConsumerKey),
+        seq: Option<u64>,
+    ) {
+        let Some(consumer) = running(world, &key) else { return };
+        let (created, last) = (consumer.created(), self.last.get(&worker));
+        if last.is_some_and(|(last, member)| *last == key && member.created == created) {
+            return;
+        }
+        let (stream, name) = &key;
+        let is_related = |(other, _): &ConsumerKey, member: &Member| match other == stream {
+            // A consumer that took over is replaced, to start elsewhere.
+            true => member.membership.team != member.membership.consumer,
+            false => {
+                mirrors(world, failovers, stream, other) || mirrors(world, failovers, other, stream)
+            }
+        };
+        let known = self.members.get(&key).filter(|member| member.created == created).copied();
+        let namesake = || {
+            let mut origins = failovers.origins_of(stream).filter(|_| known.is_none());
+            origins.find_map(|origin| self.members.get(&(origin.clone(), Arc::clone(name))))
+        };
+        let before = last.filter(|(last, member)| is_related(last, member));
+        let before = before.map(|(_, member)| member).or_else(namesake).copied();
+
+        let next = consumer.next_sequence().min(seq.unwrap_or(u64::MAX));
+        let mut member = known.unwrap_or_else(|| {
+            self.next += 1;
+            let membership = Membership { team: self.next, consumer: self.next };
+            Member { membership, created, start: next }
+        });
+        if let Some(before) = before.filter(|one| one.membership.team != member.membership.team) {
+            (member.membership.team, member.start) = (before.membership.team, before.start);
+            let stored = replica(world, stream)
+                .into_iter()
+                .flat_map(|one| one.store().iter_from(member.start));
+            for passed in
+                stored.take_while(|one| one.seq < next).filter(|one| consumer.matches(&one.subject))
+            {
+                if let Some(id) = placements.get(stream, (passed.seq, passed.at)) {
+                    messages
+                        .update(id, |message| message.skip(member.membership, Moment::of(world)));
+                }
+            }
+        }
+        Arc::make_mut(&mut self.members).insert(key.clone(), member);
+        Arc::make_mut(&mut self.last).insert(worker, (key, member));
+    }
+}
