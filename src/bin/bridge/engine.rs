@@ -444,13 +444,16 @@ impl Engine {
         self.closed_conns.iter()
     }
 
-    /// Returns whether the leaf links between two clusters are up, for all servers that run.
-    pub(crate) fn are_linked(&self, leaf: &str, hub: &str) -> bool {
-        let mut of_leaf = self.world.servers().filter(|(_, state, server)| {
-            *state == ProcState::Up && *server.config().cluster == *leaf
+    /// Returns whether the leaf links or gateways from one cluster to another are up, for all servers that
+    /// run.
+    pub(crate) fn are_linked(&self, from: &str, to: &str) -> bool {
+        let mut dialling = self.world.servers().filter(|(_, state, server)| {
+            *state == ProcState::Up && *server.config().cluster == *from
         });
-        of_leaf.all(|(_, _, server)| {
-            server.router().leafs().any(|link| link.is_spoke && link.cluster == hub)
+        dialling.all(|(_, _, server)| {
+            let router = server.router();
+            router.leafs().any(|link| link.is_spoke && link.cluster == to)
+                || router.gateways().any(|link| link.is_outbound && link.cluster == to)
         })
     }
 

@@ -327,3 +327,51 @@ def _(c):
     create(c, "ap", "NEW", subjects=["new"])
     store(c, "ap", "new", "taken")
     store(c, "ap", "old", "still taken")
+
+
+@case("gateway-trace", "gateways", "gateways", topo=TWO)
+def _(c):
+    """A traced message that crosses a gateway: each server tells its part."""
+    connect(c, "us", "eu")
+    c.sub("trace", "trace", conn="us")
+    c.sub("news", "news.*", conn="eu")
+    await_interest(c, "eu", "us", "EU")
+    await_interest(c, "us", "eu", "US")
+    c.pub("news.a", "traced", headers={"Nats-Trace-Dest": "trace"}, conn="us")
+    c.expect("trace", 2, order="any", within=PATIENCE)
+    c.expect("news", within=PATIENCE)
+
+
+@case("gateway-placement-changes", "gateways", "gateways", topo=regions(us=1, eu=2))
+def _(c):
+    """A tag with ! excludes servers. More replicas are looked for in the stream's own cluster and by its tags, and a
+    stream cannot move and get more replicas at once (10123)."""
+    connect(c, "us")
+    create(c, "us", "AWAY", placement={"tags": ["!region:us", "!server:eu-0"]})
+    refused(c, "us", "CREATE", "NO", 10005, placement={"cluster": "us", "tags": ["!region:us"]})
+    refused(c, "us", "UPDATE", "AWAY", 10005, num_replicas=2, placement={"tags": ["!region:us", "!server:eu-0"]})
+    create(c, "us", "HOME")
+    refused(c, "us", "UPDATE", "HOME", 10005, num_replicas=2)
+    refused(c, "us", "UPDATE", "HOME", 10123, num_replicas=2, placement={"cluster": "eu"})
+    refused(c, "us", "UPDATE", "HOME", 10005, placement={"cluster": "mars"})
+
+
+WITH_LEAF = {"clusters": [{"name": name, "servers": 1, "domain": domain}
+                          for name, domain in (("us", "hub"), ("eu", "hub"), ("edge", "edge"))],
+             "links": TWO["links"] + [{"kind": "leafnode", "from": "edge", "to": "us"}]}
+
+
+@case("gateway-with-leaf", "gateways", "gateways", topo=WITH_LEAF)
+def _(c):
+    """A leaf of one cluster publishes to a stream in the other and mirrors it, and is mirrored there in turn."""
+    def created(conn, **config):
+        # a cluster of the engine names its domain here: see docs/simplified.md
+        masks = {"json." + key: {"$optional": ANY} for key in ("domain", "mirror", "did_create")}
+        ask(c, conn, "STREAM.CREATE." + config["name"], config, mask={"json.state": ANY, **masks})
+
+    connect(c, "eu", "edge")
+    created("eu", name="S", subjects=["s"])
+    store_afar(c, "edge", "s", "one")
+    created("edge", name="DOWN", mirror={"name": "S", "external": {"api": "$JS.hub.API"}})
+    created("eu", name="UP", mirror={"name": "DOWN", "external": {"api": "$JS.edge.API"}})
+    holds(c, "eu", "UP", 1)

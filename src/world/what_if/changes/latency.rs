@@ -97,10 +97,10 @@ fn changed(
 fn ends<'a>(topology: &Topology, a: &'a str, b: &'a str) -> (&'a str, &'a str) {
     let cluster = |name: &'a str| name.split('/').next().unwrap_or(name);
     let is_app = |name| !topology.clusters.iter().any(|one| one.name == cluster(name));
-    let is_leaf = |a, b| topology.links.iter().any(|link| link.from == a && link.to == b);
+    let is_link = |a, b| topology.links.iter().any(|link| link.from == a && link.to == b);
     match (cluster(a), cluster(b)) {
-        (one, other) if is_app(a) || is_leaf(one, other) => (one, other),
-        (one, other) if is_app(b) || is_leaf(other, one) => (other, one),
+        (one, other) if is_app(a) || is_link(one, other) => (one, other),
+        (one, other) if is_app(b) || is_link(other, one) => (other, one),
         _ => (a.min(b), a.max(b)),
     }
 }
