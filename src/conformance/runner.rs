@@ -4,7 +4,7 @@
 use crate::kernel::{LinkSpec, ProcState, Span};
 use crate::nats::protocol::{ClientOp, ConnectOptions};
 use crate::nats::{Headers, Message};
-use crate::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, STOP};
+use crate::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, LAME_DUCK, STOP};
 use crate::world::{ClientSpec, Cluster, ClusterLink, Input, Topology, World};
 use serde_json::{Value, json};
 
@@ -390,6 +390,11 @@ impl Run {
         if kind == "corrupt_message" {
             let stream = text(step, "stream").map(str::to_owned);
             self.clients.apply_input(CORRUPT_MESSAGE.of(process, stream))?;
+            return Ok(Found::default());
+        }
+        if kind == "lame_duck_server" {
+            self.clients.apply_input(LAME_DUCK.at(process))?;
+            self.clients.pass(Span::millis(500));
             return Ok(Found::default());
         }
         match kind {

@@ -27,6 +27,11 @@ pub trait Process: ProcessTypes {
     fn input_at_once(&mut self, input: &Self::Input, state: ProcState) {
         let _ = (input, state);
     }
+
+    /// Returns whether the process, while it runs, accepts connections on a port. Others are refused.
+    fn listens_on(&self, _port: Port) -> bool {
+        true
+    }
 }
 
 /// A process's [`Context`] as a server or a client sees it, which does not know the type of the process it

@@ -253,8 +253,10 @@ impl<P: Process> Sim<P> {
             || self.slots.get(to.0 as usize).is_none_or(|slot| slot.state == ProcState::Down);
         let port = conn.port;
         let dialled = conn.dialled;
+        let listens =
+            || self.slots.get(to.0 as usize).is_some_and(|at| at.process.listens_on(port));
         match packet {
-            Packet::Open if dead => {
+            Packet::Open if dead || !listens() => {
                 self.core.deliver_later(id, to, Packet::Refused);
                 true
             }

@@ -23,6 +23,9 @@ const SUBJECTS: [(&str, &str); 4] = [
     ("mirror", "Mirrors and sources"),
 ];
 
+/// The last subject, which no kind of tape tells, with the place of its first lesson.
+const OPERATIONS: (u32, &str) = (21, "Running it in production");
+
 /// A lesson in the list, as described by the front matter of its file.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -37,6 +40,9 @@ pub struct Entry {
     pub order: u32,
     /// The number of minutes it takes.
     pub minutes: u32,
+    /// True for a lesson that is listed among the demonstrations as well.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub demonstration: bool,
     /// Its streams when they hold the most messages, in the format of [`tapes`].
     pub tapes: Vec<String>,
 }
@@ -54,14 +60,17 @@ impl Entry {
 /// Groups the lessons by their subjects, and returns each subject's name with its lessons.
 pub fn by_subject(entries: &[Entry]) -> Vec<(&'static str, Vec<&Entry>)> {
     let mut groups = SUBJECTS.map(|(_, name)| (name, Vec::new()));
+    let (operations, others): (Vec<_>, Vec<_>) =
+        entries.iter().partition(|entry| entry.order >= OPERATIONS.0);
     let mut reached = 0;
-    for entry in entries {
+    for entry in others {
         let has = |kind: &str| entry.tapes.iter().any(|tape| tape.starts_with(kind));
         // The order of the course counts: a lesson after one on mirrors is in the same group.
         reached = reached.max(SUBJECTS.iter().rposition(|(kind, _)| has(kind)).unwrap_or(0));
         groups[reached].1.push(entry);
     }
-    groups.into_iter().filter(|(_, entries)| !entries.is_empty()).collect()
+    let all = groups.into_iter().chain([(OPERATIONS.1, operations)]);
+    all.filter(|(_, entries)| !entries.is_empty()).collect()
 }
 
 /// Parses the list.

@@ -30,6 +30,8 @@ pub struct Lesson {
     pub order: u32,
     /// The number of minutes it takes.
     pub minutes: u32,
+    /// True for a lesson that is listed among the demonstrations as well.
+    pub is_demonstration: bool,
     /// The world it begins in, before `setup`.
     pub topology: Topology,
     /// Console lines that run before the lesson is shown.
@@ -201,15 +203,18 @@ pub enum Panel {
     Diagram,
     /// The bytes on the wire.
     Wire,
+    /// The results of the run.
+    Results,
 }
 
 impl Panel {
     /// All panels, as lessons write them.
-    pub const ALL: [(&'static str, Self); 4] = [
+    pub const ALL: [(&'static str, Self); 5] = [
         ("console", Self::Console),
         ("inspector", Self::Inspector),
         ("diagram", Self::Diagram),
         ("wire", Self::Wire),
+        ("results", Self::Results),
     ];
 }
 

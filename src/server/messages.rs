@@ -150,7 +150,7 @@ impl Server {
     fn system_message(&mut self, cx: &mut Context<'_>, from: ProcId, message: &Message) {
         let Self { cluster, streams, .. } = self;
         if message.subject.starts_with("$SYS.SERVER.") {
-            cluster.router.goodbye(cx, from);
+            cluster.router.goodbye(cx, from, &message.subject);
             let groups = streams.members().map(|(_, member)| member);
             let members = cluster.meta.iter_mut().chain(groups);
             return members.for_each(|member| member.raft.mark_stopped(from.0));
@@ -325,6 +325,7 @@ impl Server {
                 });
                 cx.because(before);
             }
+            Target::Transfer(_) if self.has_stopped_jetstream() => return false,
             Target::Transfer(key) => {
                 self.with_front(cx, |front, server| front.transfer_message(server, key, message))
             }

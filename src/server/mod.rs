@@ -17,6 +17,7 @@ mod frame;
 mod front;
 mod gateway_ops;
 mod hosted;
+mod lame_duck;
 mod leadership;
 mod machine;
 mod messages;
@@ -45,6 +46,7 @@ use cluster::Cluster;
 use disk::Disk;
 use front::Front;
 use hosted::Streams;
+use lame_duck::Draining;
 use router::Target;
 
 pub use config::{GatewayRemote, LeafRemote, ServerConfig};
@@ -83,6 +85,7 @@ pub struct Server {
     booted: bool,
     disk: Disk,
     front: Front,
+    draining: Draining,
 }
 
 /// Messages on their way, which are lost when the process dies.
@@ -105,6 +108,7 @@ impl Server {
             booted: false,
             disk: Disk::default(),
             front: Front::default(),
+            draining: Draining::default(),
         }
     }
 
@@ -132,6 +136,7 @@ impl Server {
         self.deliveries = DeliveryQueue::default();
         self.cluster.router.crash();
         self.front = Front::default();
+        self.draining = Draining::default();
         let sync_interval = self.cluster.config.sync_interval();
         self.disk.sync_if_due(now, sync_interval, &mut self.streams);
         self.disk.stop();
@@ -182,6 +187,7 @@ impl Server {
             ServerStimulus::Frame { frame: Frame::Server(_), .. } => {}
             ServerStimulus::Timer(timer) => self.timer(cx, timer),
             ServerStimulus::Stop => self.stop(cx),
+            ServerStimulus::LameDuck => self.enter_lame_duck_mode(cx),
             ServerStimulus::Condition(what) => self.set_condition(cx, &what),
         }
     }
@@ -227,6 +233,8 @@ impl Server {
                 self.written(cx, write);
             }
             Timer::Leave => self.leave(cx),
+            Timer::StopJetStream => self.stop_jetstream(cx),
+            Timer::CloseClient => self.close_next_client(cx),
             Timer::Exit => {
                 self.streams.sync();
                 cx.exit();

@@ -44,7 +44,7 @@ impl Server {
         if let Some(member) = self.member(group) {
             member.timer = None;
         }
-        if !self.cluster.router.has_left {
+        if !self.cluster.router.has_left && !self.is_lame_duck() {
             self.with_group(cx, group, GroupCall::Tick);
         }
     }

@@ -20,6 +20,10 @@ pub struct ServerSettings {
     pub ping_interval: Span,
     /// The number of pings that a client may leave unanswered.
     pub ping_max: u32,
+    /// The time in lame duck mode before the first client is closed.
+    pub lame_duck_grace_period: Span,
+    /// The time in lame duck mode by which the last client is closed, the grace period included.
+    pub lame_duck_duration: Span,
     /// Tags for the placement of streams.
     pub tags: Vec<String>,
     /// JetStream, if it is enabled.
@@ -51,6 +55,8 @@ impl Default for ServerSettings {
             max_payload: MAX_PAYLOAD,
             ping_interval: Span::secs(120),
             ping_max: 2,
+            lame_duck_grace_period: Span::secs(10),
+            lame_duck_duration: Span::secs(120),
             tags: Vec::new(),
             jetstream: Some(JetStreamSettings::default()),
         }

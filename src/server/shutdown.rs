@@ -33,14 +33,20 @@ impl Server {
 
     /// Leaves all Raft groups, and announces the stop to the other servers.
     pub(super) fn leave(&mut self, cx: &mut Context<'_>) {
-        let groups = self.groups().filter(|(_, raft)| raft.is_leader());
-        let led: Vec<Arc<str>> = groups.map(|(name, _)| name.into()).collect();
-        for group in led {
-            // A group without a possible successor just continues without this server.
-            self.with_group(cx, &group, GroupCall::StepDown(None));
-        }
+        self.transfer_leaderships(cx);
         self.cluster.router.say_goodbye(cx);
         cx.set_timer(GRACE, Timer::Exit);
+    }
+
+    /// Steps down in all groups that this server leads. Returns whether there were any.
+    pub(super) fn transfer_leaderships(&mut self, cx: &mut Context<'_>) -> bool {
+        let groups = self.groups().filter(|(_, raft)| raft.is_leader());
+        let led: Vec<Arc<str>> = groups.map(|(name, _)| name.into()).collect();
+        for group in &led {
+            // A group without a possible successor just continues without this server.
+            self.with_group(cx, group, GroupCall::StepDown(None));
+        }
+        !led.is_empty()
     }
 
     /// Tells all clients that wait for messages from consumers led here that the server shuts down. Returns

@@ -36,6 +36,8 @@ pub enum ServerStimulus {
     Timer(Timer),
     /// The server is to shut down in an orderly way.
     Stop,
+    /// The server is to enter lame duck mode.
+    LameDuck,
     /// A condition of its machine, or the bias of its elections, changes.
     Condition(Condition),
 }

@@ -59,6 +59,10 @@ pub enum Timer {
     GatewayDialTimeout(ConnId),
     /// The end of the time in which a reply goes to another cluster whose interest is not known.
     ReplyWindow,
+    /// The moment at which a server in lame duck mode stops JetStream.
+    StopJetStream,
+    /// The moment at which it closes its next client.
+    CloseClient,
 }
 
 /// A deadline with the timer that is set for it.
@@ -110,6 +114,8 @@ impl Fold for Timer {
             | Self::Written
             | Self::Leave
             | Self::Exit
+            | Self::StopJetStream
+            | Self::CloseClient
             | Self::RefuseOffline => {}
         }
     }

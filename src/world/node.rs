@@ -2,8 +2,8 @@
 
 use crate::client::{self, Behaviour, Call, Client, ClientStimulus, Wire};
 use crate::kernel::{
-    Context, Digest, Fold, Loss, OneShotFault, ProcId, ProcState, Process, ProcessTypes, Stimulus,
-    Time,
+    Context, Digest, Fold, Loss, OneShotFault, Port, ProcId, ProcState, Process, ProcessTypes,
+    Stimulus, Time,
 };
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{self, Condition, Frame, Server, ServerStimulus};
@@ -54,6 +54,8 @@ pub enum NodeInput {
     Condition(Condition),
     /// For a client: replaces its servers, and connects to the first.
     Servers(Vec<ProcId>),
+    /// For a server: puts it into lame duck mode.
+    LameDuck,
 }
 
 impl From<server::Note> for Note {
@@ -106,7 +108,7 @@ impl Fold for NodeInput {
             }
             Self::Bytes(bytes) => digest.bytes(bytes),
             Self::Read(n) => digest.word(*n),
-            Self::Stop => {}
+            Self::Stop | Self::LameDuck => {}
             Self::Condition(what) => what.fold(digest),
             Self::Servers(servers) => servers.iter().for_each(|id| digest.word(u64::from(id.0))),
         }
@@ -166,6 +168,9 @@ impl Process for Node {
             (Self::Server(server), Stimulus::Input(NodeInput::Stop)) => {
                 server.handle(cx, ServerStimulus::Stop);
             }
+            (Self::Server(server), Stimulus::Input(NodeInput::LameDuck)) => {
+                server.handle(cx, ServerStimulus::LameDuck);
+            }
             (Self::Server(server), Stimulus::Input(NodeInput::Condition(what))) => {
                 server.handle(cx, ServerStimulus::Condition(what));
             }
@@ -193,6 +198,13 @@ impl Process for Node {
                 }
                 Stimulus::Timer(_) | Stimulus::Input(_) => {}
             },
+        }
+    }
+
+    fn listens_on(&self, port: Port) -> bool {
+        match self {
+            Self::Server(server) => server.listens_on(port),
+            Self::Client(_) | Self::Wire(_) => true,
         }
     }
 

@@ -18,6 +18,7 @@ mod damaged_disk;
 mod fuzz;
 mod gateways;
 mod injected_faults;
+mod lame_duck;
 mod leaf_links;
 mod lessons;
 mod machine_faults;

@@ -7,7 +7,7 @@ use windtunnel::server::{self, Timer};
 use windtunnel::world::{Input, NodeTimer, Note, World};
 
 /// All kinds of faults in the swarm. Each must happen.
-pub(crate) const KINDS: [&str; 21] = [
+pub(crate) const KINDS: [&str; 22] = [
     "acknowledgement lost",
     "bad link",
     "black hole",
@@ -18,6 +18,7 @@ pub(crate) const KINDS: [&str; 21] = [
     "election favoured",
     "frozen",
     "kill",
+    "lame duck",
     "link healed",
     "message doubled",
     "one-way cut",
@@ -52,6 +53,7 @@ impl FaultCounts {
                 ("crash", 0) => "kill",
                 ("crash", _) => "disk lost",
                 ("stop", _) => "stop",
+                ("lame-duck", _) => "lame duck",
                 ("pause", _) => "frozen",
                 ("power-cut", _) => "power cut",
                 ("clock", 1..) => "clock ahead",

@@ -3,8 +3,8 @@
 use windtunnel::kernel::{LinkSpec, ProcId, ProcState, Ratio, Span};
 use windtunnel::world::Input;
 use windtunnel::world::faults::{
-    BLOCK, CLOCK, CORRUPT_LOG, CORRUPT_MESSAGE, CRASH, CUT, DUPLICATE, LOSE_ACK, PAUSE, POWER_CUT,
-    SLOW_DISK, SPLIT_VOTE, STOP, WIN, partition,
+    BLOCK, CLOCK, CORRUPT_LOG, CORRUPT_MESSAGE, CRASH, CUT, DUPLICATE, LAME_DUCK, LOSE_ACK, PAUSE,
+    POWER_CUT, SLOW_DISK, SPLIT_VOTE, STOP, WIN, partition,
 };
 
 use crate::power;
@@ -124,6 +124,7 @@ impl Storm {
             (30..=31, _) => return self.bias_election(),
             (32, _) => return self.split_vote(),
             (33, _) => return self.damage_disk(),
+            (34, _) => LAME_DUCK.at(self.server()),
             _ => return self.publish(),
         };
         self.apply_input(input);

@@ -21,15 +21,23 @@ use tokio::time::{sleep, timeout};
 use windtunnel::console;
 use windtunnel::kernel::ProcState;
 use windtunnel::world::Input;
-use windtunnel::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, STOP};
+use windtunnel::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, LAME_DUCK, STOP};
 
 use super::console_client;
 use super::engine::ServerName;
 use super::serve::Bridge;
+use super::shutdown;
 
 /// The faults with names of their own.
-const KINDS: [&str; 6] =
-    ["stop_server", "kill_server", "start_server", "cut_link", "restore_link", "corrupt_message"];
+const KINDS: [&str; 7] = [
+    "stop_server",
+    "kill_server",
+    "lame_duck_server",
+    "start_server",
+    "cut_link",
+    "restore_link",
+    "corrupt_message",
+];
 /// The time after which a fault is given up.
 const TIMEOUT: Duration = Duration::from_secs(50);
 /// The pause after a fault, in which all servers learn of it. Tests grant a real cluster the same.
@@ -126,6 +134,9 @@ async fn named_fault(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
     let done = async {
         match fault.kind.as_str() {
             "stop_server" | "kill_server" => stop(bridge, fault).await,
+            "lame_duck_server" => {
+                shutdown::begin(bridge, &find_server(bridge, &fault.server)?, &LAME_DUCK)
+            }
             "start_server" => start(bridge, fault).await,
             "cut_link" | "restore_link" => link(bridge, fault).await,
             "corrupt_message" => {
@@ -154,10 +165,10 @@ async fn console_fault(bridge: &Rc<Bridge>, line: &str) -> Result<()> {
     }
     bridge.polled().await;
     for server_name in bridge.server_names() {
-        if bridge.engine.borrow().state(&server_name.process()) == Some(ProcState::Down) {
-            bridge.close_port(&server_name);
-        } else {
+        if bridge.engine.borrow().takes_clients(&server_name) {
             bridge.reopen_port(&server_name).await?;
+        } else {
+            bridge.close_port(&server_name);
         }
     }
     sleep(GRACE).await;

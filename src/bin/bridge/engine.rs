@@ -16,6 +16,7 @@ use windtunnel::nats::protocol::ServerOp;
 use windtunnel::world::faults::CRASH;
 use windtunnel::world::{ClientSpec, Input, InputError, Role, Topology, World};
 
+use super::address::local_address;
 use super::boot::boot;
 use super::clock::{Clock, today};
 use super::input_log::{InputLog, StoredLog};
@@ -121,6 +122,12 @@ fn reason(error: &str) -> Option<&'static str> {
         "Stale Connection" => Some("Stale Connection"),
         _ => None,
     }
+}
+
+fn takes_clients(world: &World, server_name: &ServerName) -> bool {
+    let own = world.process(&server_name.process());
+    let mut servers = world.servers().filter(|(id, ..)| Some(*id) == own);
+    servers.any(|(_, state, server)| state != ProcState::Down && !server.is_lame_duck())
 }
 
 /// The world, its clock and its clients.
@@ -346,7 +353,14 @@ impl Engine {
                     if let Some((host, port)) = self.addresses.get(&conn.server_name) {
                         (info.host, info.port) = (host.clone(), *port);
                     }
-                    if !info.connect_info {
+                    if info.ldm {
+                        let others = self.addresses.iter().filter(|(other, _)| {
+                            other.cluster == conn.server_name.cluster
+                                && takes_clients(&self.world, other)
+                        });
+                        info.connect_urls =
+                            others.map(|(_, (host, port))| local_address(host, *port)).collect();
+                    } else if !info.connect_info {
                         let cid = info.client_id;
                         conn.cid = cid;
                         result
@@ -455,6 +469,11 @@ impl Engine {
             router.leafs().any(|link| link.is_spoke && link.cluster == to)
                 || router.gateways().any(|link| link.is_outbound && link.cluster == to)
         })
+    }
+
+    /// Returns whether a server accepts clients: it is neither down nor in lame duck mode.
+    pub(crate) fn takes_clients(&self, server_name: &ServerName) -> bool {
+        takes_clients(&self.world, server_name)
     }
 
     /// Returns the state of a process.

@@ -20,6 +20,7 @@
 //! replays. It is for learning and testing, not for keeping data.
 #![allow(clippy::print_stdout, reason = "this is a program; what it says goes to standard output")]
 
+mod address;
 mod boot;
 mod clock;
 mod conf;
@@ -33,6 +34,7 @@ mod log;
 mod monitor;
 mod options;
 mod serve;
+mod shutdown;
 mod signals;
 mod start;
 mod topology;

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use windtunnel::kernel::Span;
+use windtunnel::nats::time::go_duration;
 use windtunnel::server::{JetStreamSettings, ServerSettings};
 
 use super::conf::{self, ConfError, Entry, Value};
@@ -139,6 +140,21 @@ impl Options {
                 self.settings.ping_interval = span;
             }
             "ping_max" => self.settings.ping_max = entry.number(1_000_000)? as u32,
+            "lame_duck_duration" => {
+                let span = entry.span()?;
+                if span < SHORTEST_LAME_DUCK {
+                    let span = go_duration(span.0);
+                    let what =
+                        format!("invalid lame_duck_duration of {span}, minimum is 30 seconds");
+                    return Err(entry.error(what));
+                }
+                self.settings.lame_duck_duration = span;
+            }
+            // Zero says nothing.
+            "lame_duck_grace_period" => match entry.span()? {
+                Span::ZERO => {}
+                span => self.settings.lame_duck_grace_period = span,
+            },
             "server_tags" => self.settings.tags = entry.texts()?,
             "ports_file_dir" => self.ports_file_dir = Some(entry.text()?.into()),
             "pidfile" | "pid_file" => self.pid_file = Some(entry.text()?.into()),
@@ -235,6 +251,8 @@ impl Options {
 
 /// nats-server takes no larger messages either.
 const MAX_PAYLOAD: u64 = 64 * 1024 * 1024;
+/// The shortest `lame_duck_duration` that nats-server accepts.
+const SHORTEST_LAME_DUCK: Span = Span::secs(30);
 
 #[cfg(test)]
 mod tests {

@@ -1,7 +1,6 @@
 //! Startup and shutdown, with the log lines and files of nats-server.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -11,7 +10,9 @@ use tokio::task::spawn_local;
 use windtunnel::kernel::Rng;
 use windtunnel::nats::api::{API_LEVEL, SERVER_VERSION};
 use windtunnel::world::Topology;
+use windtunnel::world::faults::STOP;
 
+use super::address::{address, local_address};
 use super::clock::unix_ns;
 use super::control;
 use super::engine::{Engine, ServerName};
@@ -20,7 +21,7 @@ use super::log::Log;
 use super::monitor::Monitor;
 use super::options::Options;
 use super::serve::Bridge;
-use super::{signals, topology};
+use super::{shutdown, signals, topology};
 
 /// Serves a lone server until a signal ends the process.
 pub(crate) async fn server(options: &Options) -> Result<()> {
@@ -119,12 +120,15 @@ fn start_engine(log: &Log, topology: Topology, stored: Option<StoredLog>) -> Res
 async fn run(bridge: &Rc<Bridge>, ports_file: Option<&Path>) -> Result<()> {
     let log = &bridge.log;
     let driver = spawn_local(Rc::clone(bridge).drive());
+    let serve = async {
+        signals::wait_for_shutdown(bridge).await?;
+        log.info("Initiating Shutdown...");
+        // Clients with open pull requests rely on being told.
+        shutdown::all(bridge, &STOP).await?;
+        bridge.engine.borrow_mut().save()
+    };
     let result = tokio::select! {
-        signal = signals::wait_for_shutdown(log) => {
-            log.info(format!("Trapped \"{}\" signal", signal?));
-            log.info("Initiating Shutdown...");
-            bridge.engine.borrow_mut().save()
-        }
+        result = serve => result,
         error = driver => Err(error?),
     };
     if let Some(file) = ports_file {
@@ -176,20 +180,6 @@ fn write_files(options: &Options, ports: &[(&str, String)]) -> Result<Option<Pat
         ports.iter().map(|(kind, url)| (*kind, vec![url])).collect();
     write(&file, serde_json::to_string(&ports).unwrap_or_default())?;
     Ok(Some(file))
-}
-
-/// Returns `host:port`, with brackets around an IPv6 address.
-fn address(host: &str, port: u16) -> String {
-    if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
-}
-
-/// Returns an address that a client on this machine can use.
-fn local_address(host: &str, port: u16) -> String {
-    match host.parse().map(|ip| SocketAddr::new(ip, port)) {
-        Ok(any) if any.ip().is_unspecified() && any.is_ipv4() => address("127.0.0.1", port),
-        Ok(any) if any.ip().is_unspecified() => address("::1", port),
-        _ => address(host, port),
-    }
 }
 
 fn store_dir(options: &Options) -> Option<PathBuf> {

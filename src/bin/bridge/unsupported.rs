@@ -42,7 +42,7 @@ const OPTIONS: &[(&[&str], Kind, &str)] = &[
         &[TOP],
         Tuning,
         "client_advertise connect_error_reports disable_sublist_cache http_base_path \
-         lame_duck_duration lame_duck_grace_period log_max_num log_size_limit logfile_max_num \
+         log_max_num log_size_limit logfile_max_num \
          logfile_size_limit logtime_utc max_closed_clients max_conn max_connections \
          max_control_line max_pending max_sub_tokens max_subs max_subscription_tokens \
          max_subscriptions max_traced_msg_len no_fast_producer_stall no_sublist_cache no_sys_acc \

@@ -21,6 +21,8 @@ pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
     let mut player = beginning(&scenes::ALL[0])?;
     let pictures = html! { (patterns()) (HERO.draw(&mut player)) (SMALL_HERO.draw(&mut player)) };
     let model = HERO.lay_out(&mut player);
+    let both = catalog.lessons.iter().filter(|entry| entry.demonstration);
+    let talks = catalog.demonstrations.iter().chain(both);
     let body = html! {
         div #still .start {
             a .skip href="#lessons" { "Skip to the lessons" }
@@ -38,7 +40,7 @@ pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
                     ul .cards { @for scene in scenes::ALL { (scene_card(scene)) } }
                 }))
                 (section("talks", "Demonstrations", "for talks: press Page down, and watch", &html! {
-                    ul .cards { @for entry in &catalog.demonstrations { (demonstration_card(entry)) } }
+                    ul .cards { @for entry in talks { (demonstration_card(entry)) } }
                 }))
                 (section("embed", "On your own page", "one line, any static host, no cookies", &embed(url)))
             }

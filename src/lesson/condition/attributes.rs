@@ -120,6 +120,11 @@ pub const ATTRIBUTES: &[Attribute] = &[
         "silent",
         "how long it has heard nothing from its mirror or a source",
     ),
+    span(
+        SelectorKind::Stream,
+        "outage",
+        "the longest time that an app has published to it in vain",
+    ),
     relation(SelectorKind::Stream, "takes", "SUBJECT", "whether it listens on this subject"),
     relation(
         SelectorKind::Stream,

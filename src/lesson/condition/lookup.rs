@@ -54,6 +54,7 @@ fn stream_attribute(world: &World, view: &StreamView<'_>, property: &Property) -
             all.iter().filter(|consumer| !consumer.is_hidden()).count() as u64
         }
         "follows" | "lag" | "behind" | "silent" => return origins(world, view, attribute),
+        "outage" => return Some(Value::Span(world.longest_outage(view.name))),
         "replicas" => view.replicas.len() as u64,
         "complete" => {
             let running = view.replicas.iter().filter(|copy| copy.state != ProcState::Down);

@@ -17,8 +17,19 @@ struct Entry<'a> {
 }
 
 const KEYS: &[&str] = &[
-    "title", "summary", "takeaway", "order", "minutes", "seed", "scene", "topology", "links",
-    "latency", "apps", "setup",
+    "title",
+    "summary",
+    "takeaway",
+    "order",
+    "minutes",
+    "demonstration",
+    "seed",
+    "scene",
+    "topology",
+    "links",
+    "latency",
+    "apps",
+    "setup",
 ];
 
 /// Parses the lines between the two `---`. The lesson has no steps yet.
@@ -42,6 +53,13 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
             .ok()
             .filter(|number| (1..1000).contains(number))
             .ok_or_else(|| (line, format!("{key} is a number from 1 to 999, not {text:?}")))
+    };
+    let is_demonstration = match find("demonstration") {
+        None | Some(Entry { value: "no", .. }) => false,
+        Some(Entry { value: "yes", .. }) => true,
+        Some(Entry { line, value, .. }) => {
+            return Err((*line, format!("demonstration is yes or no, not {value:?}")));
+        }
     };
     let mut topology = match find("scene") {
         Some(entry) => scene(entry, find("topology"))?,
@@ -76,6 +94,7 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
         takeaway: find("takeaway").map_or(Ok(String::new()), |_| text("takeaway"))?,
         order: find("order").map_or(Ok(1), |_| number("order"))?,
         minutes: find("minutes").map_or(Ok(1), |_| number("minutes"))?,
+        is_demonstration,
         topology,
         setup,
         steps: Vec::new(),

@@ -281,6 +281,11 @@ pub enum Note {
         /// True if it was opened.
         is_up: bool,
     },
+    /// A server in lame duck mode stopped its JetStream, and warns its clients.
+    JetStreamStopped {
+        /// The number of its clients. Without any, it exits at once.
+        clients: u64,
+    },
 }
 
 /// The reason why messages were removed.
@@ -384,6 +389,7 @@ impl Fold for Note {
             Self::Gateway { cluster, peer, is_up } => {
                 (cluster, u64::from(peer.0), u64::from(*is_up))
             }
+            Self::JetStreamStopped { clients } => return digest.word(*clients),
             Self::LoopFound { peer } => return digest.word(u64::from(peer.0)),
             Self::ApiHandled { subject, err_code } => (subject, err_code.map_or(0, u64::from), 0),
             Self::Consumer { stream, consumer, what } => {

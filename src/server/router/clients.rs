@@ -145,9 +145,17 @@ impl Clients {
     }
 
     /// Closes a client's connection.
-    fn disconnect(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Vec<Change> {
+    pub(crate) fn disconnect(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Vec<Change> {
         cx.close(conn);
         self.closed(cx.now(), conn)
+    }
+
+    /// Tells the clients that understand a later `INFO` that the server is in lame duck mode.
+    pub(crate) fn announce_lame_duck(&self, cx: &mut Context<'_>) {
+        for (conn, client) in self.all.iter().filter(|(_, client)| client.options.protocol >= 1) {
+            let info = ServerInfo { ldm: true, ..self.info(client.id) };
+            cx.send(*conn, Frame::Server(ServerOp::Info(Box::new(info))));
+        }
     }
 
     /// Returns the last closed connections, with the times at which they were closed, oldest first.

@@ -270,11 +270,11 @@ impl Router {
     fn servers_op(&self) -> GatewayOp {
         let members = || self.config.members.iter().map(|(id, _)| *id);
         let has_stopped = |server: &ProcId| match *server == self.config.me {
-            true => self.has_left,
+            true => self.has_left || self.is_lame_duck,
             false => self.routes.has_said_goodbye(*server),
         };
         GatewayOp::Servers {
-            connected: members().filter(|server| self.routes.is_online(*server)).collect(),
+            connected: members().filter(|server| self.routes.is_reachable(*server)).collect(),
             stopped: members().filter(has_stopped).collect(),
         }
     }

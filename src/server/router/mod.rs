@@ -47,6 +47,8 @@ const ROUTE_PING: Span = Span::secs(30);
 const GATEWAY_PING: Span = Span::secs(15);
 /// The number of pings that another server may leave unanswered.
 const MAX_PINGS_OUT: u32 = 2;
+/// The last token of the subject on which a server announces lame duck mode.
+const LAME_DUCK_EVENT: &str = "LAMEDUCK";
 
 /// An interest: a subject, which may have wildcards, and a queue group.
 pub(super) type Key = (Subject, Option<Subject>);
@@ -140,6 +142,8 @@ pub struct Router {
     pub(crate) is_stopping: bool,
     /// True if it has left its Raft groups, and no longer responds to other servers.
     pub(super) has_left: bool,
+    /// True if it shuts down in lame duck mode.
+    pub(super) is_lame_duck: bool,
 }
 
 impl Router {
@@ -160,6 +164,7 @@ impl Router {
             traces: stream_traces::Traces::default(),
             is_stopping: false,
             has_left: false,
+            is_lame_duck: false,
         }
     }
 
@@ -233,19 +238,24 @@ impl Router {
 
     /// Announces to the other servers that this one stops.
     pub(super) fn say_goodbye(&mut self, cx: &mut Context<'_>) {
-        let message = Message::new(format!("$SYS.SERVER.{}.SHUTDOWN", self.id), "");
-        self.routes.announce(cx, RouteOp::system(message));
+        self.routes.announce(cx, self.farewell());
         self.has_left = true;
         self.broadcast_servers(cx);
     }
 
     /// Handles another server's announcement that it stops. The state of another cluster's servers is left
     /// to the gateway, which reports stop and return in order.
-    pub(super) fn goodbye(&mut self, cx: &mut Context<'_>, peer: ProcId) {
+    pub(super) fn goodbye(&mut self, cx: &mut Context<'_>, peer: ProcId, subject: &str) {
         if self.config.is_member(peer) {
-            self.routes.goodbye(cx.now(), peer);
+            self.routes.goodbye(cx.now(), peer, subject.ends_with(LAME_DUCK_EVENT));
             self.broadcast_servers(cx);
         }
+    }
+
+    /// Returns the announcement that this server stops.
+    pub(super) fn farewell(&self) -> RouteOp {
+        let event = if self.is_lame_duck { LAME_DUCK_EVENT } else { "SHUTDOWN" };
+        RouteOp::system(Message::new(format!("$SYS.SERVER.{}.{event}", self.id), ""))
     }
 
     /// Pings a silent peer, or closes the connection after too many unanswered pings.

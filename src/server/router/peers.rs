@@ -16,16 +16,19 @@ const GIVEN_UP: Span = Span::secs(195);
 pub(super) struct Disconnection {
     since: Time,
     said_goodbye: bool,
+    /// True if it is in lame duck mode, in which its route stays.
+    is_lame_duck: bool,
 }
 
 impl Routes {
     /// Handles another server's announcement that it stops.
-    pub(super) fn goodbye(&mut self, now: Time, peer: ProcId) {
-        self.away.insert(peer, Disconnection { since: now, said_goodbye: true });
+    pub(super) fn goodbye(&mut self, now: Time, peer: ProcId, is_lame_duck: bool) {
+        self.away.insert(peer, Disconnection { since: now, said_goodbye: true, is_lame_duck });
     }
 
     pub(super) fn disconnected(&mut self, now: Time, peer: ProcId) {
-        self.away.entry(peer).or_insert(Disconnection { since: now, said_goodbye: false });
+        let silent = Disconnection { since: now, said_goodbye: false, is_lame_duck: false };
+        self.away.entry(peer).or_insert(silent);
     }
 
     /// Records the state of another cluster's servers, as a gateway reports it. `before`: those that were
@@ -39,7 +42,8 @@ impl Routes {
     ) {
         before.iter().for_each(|server| self.disconnected(now, *server));
         self.away.retain(|server, _| !connected.contains(server));
-        stopped.iter().for_each(|server| self.goodbye(now, *server));
+        // One that has stopped and is still connected runs no JetStream, like a lame duck.
+        stopped.iter().for_each(|server| self.goodbye(now, *server, connected.contains(server)));
     }
 
     pub(super) fn has_said_goodbye(&self, peer: ProcId) -> bool {
@@ -65,8 +69,13 @@ impl Routes {
     }
 
     /// Returns whether a server is this one, or is reached over a route or a gateway.
-    pub(crate) fn is_online(&self, peer: ProcId) -> bool {
+    pub(super) fn is_reachable(&self, peer: ProcId) -> bool {
         peer == self.me || self.all.contains_key(&peer) || self.gateways.towards(peer).is_some()
+    }
+
+    /// Returns whether a server is this one, or is reachable and not in lame duck mode.
+    pub(crate) fn is_online(&self, peer: ProcId) -> bool {
+        self.is_reachable(peer) && !self.away.get(&peer).is_some_and(|away| away.is_lame_duck)
     }
 
     /// Returns whether one of these servers is online.

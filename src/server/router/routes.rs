@@ -191,6 +191,9 @@ impl Router {
         for op in self.interest_of_leafs() {
             cx.send(conn, Frame::Route(op));
         }
+        if self.is_lame_duck {
+            cx.send(conn, Frame::Route(self.farewell()));
+        }
         self.broadcast_servers(cx);
     }
 

@@ -98,6 +98,7 @@ pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
             .text(", so time passes: look for streams or apps that send to each other"),
         EventKind::Input(NodeInput::Condition(what)) => return condition(names, out, me, what).build(),
         EventKind::Input(NodeInput::Servers(_)) => out.process(names, me).text(" gets a new list of servers"),
+        EventKind::Input(NodeInput::LameDuck) => out.process(names, me).text(" gets SIGUSR2: lame duck mode"),
         EventKind::Input(_) => out.process(names, me).text(" gets a command"),
         EventKind::Dialled { to, .. } => out.process(names, me).text(" connects to ").process(names, *to),
         EventKind::Opened { peer, .. } => {

@@ -222,6 +222,10 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             .text(if *is_up { " opens its gateway to " } else { " loses its gateway to " })
             .process(names, *peer)
             .text(&format!(" in {cluster}")),
+        Note::JetStreamStopped { clients } => out
+            .fault()
+            .process(names, me)
+            .text(&format!(" stops JetStream, and sends INFO with ldm to {}", count(*clients, "client"))),
         Note::LoopFound { peer } => out
             .class(Class::Protocol)
             .fault()

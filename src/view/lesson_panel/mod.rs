@@ -80,6 +80,7 @@ fn needed(panels: &[Panel], shown: &[Panel]) -> Panels {
         inspector: panels.contains(&Panel::Inspector),
         diagram: panels.contains(&Panel::Diagram),
         wire: panels.contains(&Panel::Wire),
+        results: panels.contains(&Panel::Results),
     }
 }
 

@@ -86,6 +86,8 @@ pub struct Panels {
     pub diagram: bool,
     /// The protocol lines.
     pub wire: bool,
+    /// The results of the run.
+    pub results: bool,
 }
 
 /// A step as a dot in the lesson's progress bar.

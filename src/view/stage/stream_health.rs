@@ -4,6 +4,7 @@
 use crate::client::Outcome;
 use crate::kernel::{ProcId, ProcState, Time};
 use crate::nats::api::PubAck;
+use crate::server::Server;
 use crate::view::base::format::{count, grouped};
 use crate::view::base::names::Names;
 use crate::view::query::stream_content::{held_until, last_seq};
@@ -91,10 +92,13 @@ pub(super) fn stream_health(
         });
     }
     let leaderless = || "no leader".to_owned();
+    let has_stopped =
+        |server| names.world().server(server).is_some_and(Server::has_stopped_jetstream);
+    let voters = up.iter().filter(|replica| !has_stopped(replica.server)).count();
     match rivals(stream).len() {
         // A leader that has just lost its majority does not know it yet.
-        0 if up.len() * 2 <= all => {
-            let words = format!("no quorum: {} of {}", up.len(), count(all as u64, "server"));
+        0 if voters * 2 <= all => {
+            let words = format!("no quorum: {voters} of {}", count(all as u64, "server"));
             return said(vec![words, "no quorum".to_owned(), leaderless()]);
         }
         0 if stream.leader().is_some() => {}

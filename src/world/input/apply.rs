@@ -77,7 +77,9 @@ fn finish_stop(world: &mut World, process: ProcId) -> bool {
     let runs = world.sim.state(process) != Some(ProcState::Down);
     let stopping = runs
         && (world.server(process).is_some_and(|server| server.router().is_stopping)
-            || world.sim.has_queued_input(process, |input| matches!(input, NodeInput::Stop)));
+            || world.sim.has_queued_input(process, |input| {
+                matches!(input, NodeInput::Stop | NodeInput::LameDuck)
+            }));
     if stopping {
         world.sim.crash(process, Loss::Memory);
     }

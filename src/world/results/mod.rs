@@ -178,6 +178,13 @@ impl World {
         record.failovers.divergences(self, &record.placements)
     }
 
+    /// Returns the longest time that a client has published to a stream of this name in vain. Costs next to
+    /// nothing.
+    pub fn longest_outage(&self, stream: &str) -> Span {
+        let mut all = self.record.iter().flat_map(|record| record.publishes.outages.longest());
+        all.find(|outage| *outage.stream == *stream).map_or(Span::ZERO, |outage| outage.length())
+    }
+
     /// Returns the messages that are stored twice. Costs next to nothing.
     pub fn duplicates(&self) -> Vec<Duplicate> {
         let Some(record) = &self.record else { return Vec::new() };

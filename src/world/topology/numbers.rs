@@ -40,6 +40,13 @@ fn settings(settings: &ServerSettings) -> Result<(), String> {
         let least = go_duration(PING.0);
         return Err(format!("ping_interval must be at least {least}"));
     }
+    let (grace, duration) = (settings.lame_duck_grace_period, settings.lame_duck_duration);
+    if grace >= duration {
+        let (grace, duration) = (go_duration(grace.0), go_duration(duration.0));
+        return Err(format!(
+            "lame duck grace period ({grace}) should be strictly lower than lame duck duration ({duration})"
+        ));
+    }
     if !(1..=PAYLOAD).contains(&settings.max_payload) {
         return Err(format!("max_payload must be 1 to {PAYLOAD}, not {}", settings.max_payload));
     }

@@ -312,7 +312,6 @@ def tuning():
             http_port: $ANY
             write_deadline: "10s"
             max_connections: 1000
-            lame_duck_duration: "1m"
             server_metadata { rack: a }
             jetstream { store_dir: "DIR/js", request_queue_limit: 5000, limits { max_ha_assets: 10 } }
             """) as s:
@@ -358,6 +357,52 @@ def restarts():
         asyncio.run(run(s))
 
 
+def lame_duck():
+    """SIGUSR2 warns the clients and closes them later; the stream is there after the next start."""
+    async def run(s):
+        warned, closed = asyncio.Event(), asyncio.Event()
+
+        async def on_warning():
+            warned.set()
+
+        async def on_close():
+            closed.set()
+
+        async def on_error(_):
+            pass
+
+        address = s.ready()
+        nc = await nats.connect("nats://%s:%d" % address, allow_reconnect=False, lame_duck_mode_cb=on_warning,
+                                closed_cb=on_close, error_cb=on_error)
+        await nc.jetstream().add_stream(name="S", subjects=["s"])
+        await nc.jetstream().publish("s", b"kept")
+        raw = Client(address)
+        raw.send(CONNECT + b"PING\r\n")
+        say(raw.line())
+        s.process.send_signal(signal.SIGUSR2)
+        await asyncio.wait_for(warned.wait(), 10)
+        info = {}
+        while not info.get("ldm"):
+            info = json.loads(raw.file.readline().split(b" ", 1)[1])
+        say(some(info, "ldm", "jetstream"), "connect_urls" in info)
+        with socket.socket() as late:
+            say("accepts", late.connect_ex(address) == 0)
+        s.process.terminate()
+        await asyncio.wait_for(closed.wait(), 20)
+        # The real server may have sent a PING meanwhile.
+        say("closed", raw.file.read().replace(b"PING\r\n", b""), "exit", s.process.wait(20))
+        raw.close()
+        say([text for _, text in s.lines() if text.startswith(("Trapped", "Entering", "Server Exiting"))])
+
+    config = 'listen: "127.0.0.1:-1", jetstream { store_dir: "DIR/js" }, lame_duck_grace_period: "2s", lame_duck_duration: "30s"'
+    with Server(config=config + "\n") as s:
+        asyncio.run(run(s))
+        s.restart(signal.SIGTERM)
+        c = Client(s.ready())
+        say("messages", c.request("$JS.API.STREAM.INFO.S")[1]["state"]["messages"])
+        c.close()
+
+
 def refusals():
     def refused(what, *words, config=None, must_say=()):
         with Server(*words, config=config) as s:
@@ -372,6 +417,9 @@ def refusals():
     refused("missing file", "-c", "DIR/none.conf", must_say=["none.conf"])
     refused("unknown key", config="port: -1\nno_such_key: 1\n", must_say=['server.conf:2:1: unknown field "no_such_key"'])
     refused("unknown key in jetstream", config="jetstream { no_such_key: 1 }\n", must_say=['unknown field "no_such_key"'])
+    refused("short lame duck", config='lame_duck_duration: "29s"\n', must_say=["invalid lame_duck_duration of 29s, minimum is 30"])
+    refused("long grace period", config='port: -1, lame_duck_grace_period: "3m"\n',
+            must_say=["grace period (3m0s) should be strictly lower than lame duck duration (2m0s)"])
     refused("unclosed block", config="jetstream {\n", must_say=[])
     busy = socket.socket()
     busy.bind(("127.0.0.1", 0))
@@ -380,6 +428,6 @@ def refusals():
     busy.close()
 
 
-for part in (flags, other_ways_of_writing, monitoring, configuration, tuning, restarts, refusals):
+for part in (flags, other_ways_of_writing, monitoring, configuration, tuning, restarts, lame_duck, refusals):
     print("section", part.__name__, flush=True)
     part()

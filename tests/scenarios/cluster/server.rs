@@ -2,7 +2,7 @@
 
 use windtunnel::kernel::Span;
 use windtunnel::world::Input;
-use windtunnel::world::faults::{CLOCK, CRASH, POWER_CUT, SLOW_DISK, STOP};
+use windtunnel::world::faults::{CLOCK, CRASH, LAME_DUCK, POWER_CUT, SLOW_DISK, STOP};
 
 use super::Cluster;
 
@@ -35,6 +35,11 @@ impl<'a> Server<'a> {
     /// Shuts it down in an orderly way.
     pub(crate) fn stop(self) {
         self.apply_input(|process| STOP.at(process));
+    }
+
+    /// Puts it into lame duck mode.
+    pub(crate) fn lame_duck(self) {
+        self.apply_input(|process| LAME_DUCK.at(process));
     }
 
     pub(crate) fn restart(self) {

@@ -78,6 +78,29 @@ fn each_makes_its_point_within_twelve_presses() {
     }
 }
 
+/// A talk shows only the last part before each stop, and its one key answers questions and does tasks.
+#[test]
+fn lessons_that_are_demonstrations_need_one_key_and_end_with_their_point() {
+    let all = super::published();
+    for lesson in all.iter().filter(|lesson| lesson.is_demonstration) {
+        let (name, mut learner) = (&lesson.file, Learner::new(lesson));
+        let items: usize = lesson.steps.iter().map(|step| step.items.len()).sum();
+        for _ in 0..=items {
+            let next = learner.panel().next;
+            if !matches!(next, NextStep::Choose | NextStep::Do) {
+                let (text, _) = said(&mut learner);
+                assert!(text.chars().count() <= READABLE, "{name}: too long to read: {text}");
+            }
+            if next == NextStep::End {
+                break;
+            }
+            learner.dispatch(PlayerCommand::NextPart);
+        }
+        assert_eq!(learner.panel().next, NextStep::End, "{name}: one key leads to its end");
+        assert_ne!(said(&mut learner).1, "", "{name}: its last paragraph has its point in bold");
+    }
+}
+
 #[test]
 fn one_can_go_back_and_jump_to_any_step() {
     for (name, _) in POINTS {
@@ -210,6 +233,7 @@ fn the_list_says_what_the_files_say() {
             summary: lesson.summary.clone(),
             order: lesson.order,
             minutes: lesson.minutes,
+            demonstration: lesson.is_demonstration,
             tapes: index::tapes(&lesson).unwrap(),
         }
     });

@@ -77,9 +77,11 @@ fn every_lesson_comes_as_it_says() {
 
 #[test]
 fn every_lesson_is_short_and_has_predictions_something_broken_and_something_to_do() {
-    for (n, (name, text)) in lessons().into_iter().enumerate() {
+    let mut last = 0;
+    for (name, text) in lessons() {
         let lesson = read(&name, &text);
-        assert_eq!(lesson.order as usize, n + 1, "{name}: lessons are numbered without gaps");
+        assert!(lesson.order > last, "{name}: each lesson has a number of its own");
+        last = lesson.order;
         assert!(
             name.starts_with(&format!("lessons/{}-", lesson.order)),
             "{name}: its number leads"
@@ -364,6 +366,7 @@ fn the_list_of_lessons_says_what_their_files_say() {
                 summary: lesson.summary.clone(),
                 order: lesson.order,
                 minutes: lesson.minutes,
+                demonstration: lesson.is_demonstration,
                 tapes: windtunnel::lesson::index::tapes(&lesson).unwrap(),
             }
         })

@@ -73,6 +73,7 @@ pub(super) fn LessonColumn(
 const fn tab_for(needed: NeededPanels, is_talk: bool) -> Option<DrawerTab> {
     match needed {
         NeededPanels { output: true, .. } => Some(DrawerTab::Console),
+        NeededPanels { results: true, .. } => Some(DrawerTab::Results),
         NeededPanels { diagram: true, .. } => Some(DrawerTab::Sequence),
         NeededPanels { wire: true, .. } => Some(DrawerTab::Wire),
         NeededPanels { console: true, .. } if !is_talk => Some(DrawerTab::Console),

@@ -2,8 +2,9 @@
 
 use crate::client::{Activity, Call, Client, Note, Outcome};
 use crate::kernel::{EventKind, OneShotFault, ProcId, ProcState};
+use crate::server::Timer;
 use crate::view::query::stream_content::newest;
-use crate::world::{self, NodeInput};
+use crate::world::{self, NodeInput, NodeTimer};
 
 use super::call::has_restarted;
 use super::words::Word;
@@ -45,6 +46,10 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             template(74, "shutdown|{} is shutting down, and first hands over what it leads", &[me])
         }
         EventKind::Input(NodeInput::Servers(servers)) => moves(cx, servers),
+        EventKind::Input(NodeInput::LameDuck) => {
+            let text = "lame duck|{} is a lame duck: it takes no new clients, and hands over what it leads";
+            template(89, text, &[me])
+        }
         EventKind::Started => match cx.alike().len() {
             2.. if are_all(cx) => {
                 let cluster = Word::Cluster(cx.cluster());
@@ -109,8 +114,14 @@ fn is_shut_down(cx: &Context<'_>) -> bool {
             is_stop(event) || event.place == place && matches!(event.kind, EventKind::Started)
         })
     };
+    // Lame duck mode may have begun too long ago to be found.
+    let is_exit = |event: &world::Event| {
+        event.place == place
+            && matches!(event.kind, EventKind::Timer(NodeTimer::Server(Timer::Exit)))
+    };
+    let is_asked = cx.step.events().any(|event| is_stop(event) || is_exit(event));
     // A crash that is injected meanwhile has no cause.
-    cx.event.cause.is_some() && (cx.step.events().any(is_stop) || last().is_some_and(is_stop))
+    cx.event.cause.is_some() && (is_asked || last().is_some_and(is_stop))
 }
 
 /// Returns whether the same happened to all servers of the cluster in this step.

@@ -19,7 +19,9 @@ use super::election::{elects, stream_of};
 use super::nouns::noun;
 use super::unanswered::written;
 use super::words::Word;
-use super::{Context, Template, consumer, divergence, duplicate, stored_twice, template, unanswered, warning};
+use super::{
+    Context, Template, consumer, divergence, duplicate, stored_twice, template, unanswered, warning,
+};
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
     let me = Word::Me;
@@ -53,6 +55,14 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::SnapshotInstalled { group, .. } => {
             let words = [me, cx.stream(stream_of(cx, group)?)];
             template(58, "{} catches up|{} catches up: it gets a snapshot of {}", &words)
+        }
+        Note::JetStreamStopped { clients: 0 } => template(
+            88,
+            "JetStream stops|{} stops its JetStream, and has no clients to wait for",
+            &[me],
+        ),
+        Note::JetStreamStopped { .. } => {
+            template(88, "JetStream stops|{} stops its JetStream, and warns its clients", &[me])
         }
         Note::Traced { .. } => template(50, "traced at {}", &[]),
         // The last server that had it.

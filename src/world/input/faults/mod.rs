@@ -15,6 +15,7 @@ mod duplicate;
 mod election;
 mod json;
 mod kind;
+mod lame_duck;
 mod link;
 mod lose_ack;
 mod machine;
@@ -45,6 +46,7 @@ pub use crash_after_append::CRASH_AFTER_APPEND;
 pub use cut::CUT;
 pub use duplicate::DUPLICATE;
 pub use kind::{FaultKind, Levels, MenuEntry, MenuTarget, Switch, ValueKind};
+pub use lame_duck::LAME_DUCK;
 pub use lose_ack::LOSE_ACK;
 pub use machine::MachineCondition;
 pub use partition::{PARTITION, partition};
@@ -57,11 +59,12 @@ pub use target::Target;
 pub use win::WIN;
 
 /// All kinds of faults, in the order of lists and menus.
-pub static FAULTS: [&FaultKind; 17] = [
+pub static FAULTS: [&FaultKind; 18] = [
     &CRASH,
     &CRASH_AFTER_APPEND,
     &POWER_CUT,
     &STOP,
+    &LAME_DUCK,
     &PAUSE,
     &SLOW_DISK,
     &CORRUPT_MESSAGE,
