@@ -13,7 +13,12 @@ import time
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 from goldenlib.history import History  # noqa: E402
+from goldenlib.operations import Domains, Gateways, Operations  # noqa: E402
 from goldenlib.play import Clusters, Unplayable, play, source  # noqa: E402
+from goldenlib.recorder import dumps  # noqa: E402
+from goldenlib.settings import Settings  # noqa: E402
+
+KINDS = {"everyday": History, "settings": Settings, "operations": Operations, "domains": Domains, "gateways": Gateways}
 
 # How long a difference may be looked into, in seconds.
 SHRINKING = 240
@@ -65,25 +70,37 @@ class Versus:
         self.end = time.monotonic() + options.minutes * 60
         self.lock = threading.Lock()
         self.seen = {}   # kind of a difference -> the seed that showed it first
-        self.count = dict.fromkeys(("same", "same later", "known", "differs", "not played", "no time"), 0)
+        self.count = dict.fromkeys(("same", "same later", "known", "unsteady", "differs", "not played", "no time"), 0)
 
     def play(self, moves, topo):
         return play(moves, topo, self.clusters, self.options.replay)
 
     def attempts(self, history):
-        """-> the difference, if any, and how often it was played. Only the real server gets more than one attempt:
-        the engine says the same every time. A history that has begun gets all its attempts, also after the deadline."""
-        difference = None
-        for n in range(1, self.options.attempts + 1):
+        """-> the verdict, and the difference that it is about. Only the real server gets more than one attempt: the
+        engine says the same every time. A history that has begun gets all its attempts, also after the deadline.
+
+        Of the differences only the latest in the history counts, since the engine agreed with that recording on all
+        steps before. It has to come up twice, and the real server gets as many attempts again for that."""
+        found = []
+        for n in range(1, 2 * self.options.attempts + 1):
             try:
                 difference = self.play(history.moves, history.topo)
             except Unplayable:
-                if n == self.options.attempts and difference is None:
+                if n == self.options.attempts and not found:
                     raise
-                continue
-            if difference is None or self.reason(difference):
-                break
-        return difference, n
+            else:
+                if difference is None:
+                    return ("same" if n == 1 else "same later"), None
+                if self.reason(difference):
+                    return "known", difference
+                found.append(difference)
+            if n >= self.options.attempts:
+                latest = max(found, key=lambda one: one.step)
+                if sum((one.step, one.kind) == (latest.step, latest.kind) for one in found) > 1:
+                    return "differs", latest
+        if len(found) < 2:
+            raise Unplayable("it differed, and could not be played again: " + latest.text)
+        return "unsteady", latest
 
     def reason(self, difference):
         return next((k for k in self.known if "seen" in k and re.search(k["seen"], difference.text, re.S)), None)
@@ -91,15 +108,20 @@ class Versus:
     def one(self, seed):
         if time.monotonic() > self.end:
             return "no time", ""
-        history = History(seed)
+        history = KINDS[self.options.kinds[seed % len(self.options.kinds)]](seed)
         try:
-            difference, n = self.attempts(history)
+            verdict, difference = self.attempts(history)
         except Unplayable as e:
             return "not played", str(e)
         if difference is None:
-            return ("same" if n == 1 else "same later"), ""
-        if reason := self.reason(difference):
-            return "known", reason["about"]
+            return verdict, ""
+        if verdict == "known":
+            return verdict, self.reason(difference)["about"]
+        if self.options.keep:
+            with open(os.path.join(self.options.keep, history.name + ".json"), "w") as f:
+                f.write(dumps(difference.case))
+        if verdict == "unsteady":
+            return verdict, difference.text
         with self.lock:
             first = self.seen.setdefault(difference.kind, seed)
         if first != seed:
@@ -155,9 +177,11 @@ def main(args=None):
     ap.add_argument("--replay", required=True, help="the program of src/bin/replay.rs")
     ap.add_argument("--seeds", type=int, default=20)
     ap.add_argument("--first", type=int, default=0, help="the first seed")
+    ap.add_argument("--kinds", nargs="+", choices=KINDS, default=list(KINDS), help="of histories; seeds take turns")
+    ap.add_argument("--keep", metavar="FOLDER", help="for the recordings that differ, to replay them after a change")
     ap.add_argument("--minutes", type=float, default=60, help="no history is begun later")
     ap.add_argument("--at-least", type=int, metavar="N", help="fail if fewer histories were played; by default, all")
-    ap.add_argument("--attempts", type=int, default=3, help="how often the real server may play a history that differs")
+    ap.add_argument("--attempts", type=int, default=3, help="how often the real server plays a history that differs")
     ap.add_argument("--jobs", type=int, default=3)
     ap.add_argument("--no-shrink", dest="shrink", action="store_false", help="print no source of a case")
     return Versus(ap.parse_args(args)).run()

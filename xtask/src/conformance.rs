@@ -55,6 +55,9 @@ pub(crate) struct VersusArgs {
     /// The seed of the first history
     #[arg(long, default_value_t = 0)]
     first: u64,
+    /// Play one kind of history: everyday, settings, operations, domains or gateways
+    #[arg(long, value_name = "KIND")]
+    only: Option<String>,
     /// Begin no history after this many minutes
     #[arg(long, default_value_t = 60)]
     minutes: u64,
@@ -68,8 +71,10 @@ pub(crate) struct VersusArgs {
 
 /// The histories of `cargo xtask test`. They contain a shutdown and a crash of a single server, a shutdown in
 /// a cluster, mirrors and sources, and take half a minute on an idle machine.
-pub(crate) const FIXED_HISTORIES: VersusArgs =
-    VersusArgs { seeds: 20, first: 728, minutes: 15, at_least: None, no_shrink: true };
+pub(crate) fn fixed_histories() -> VersusArgs {
+    let only = Some("everyday".to_owned());
+    VersusArgs { seeds: 20, first: 728, only, minutes: 15, at_least: None, no_shrink: true }
+}
 
 /// Plays random histories on the real server and on the engine, and fails if they differ.
 pub(crate) fn versus(sh: &Shell, args: &VersusArgs) -> Result<()> {
@@ -80,6 +85,7 @@ pub(crate) fn versus(sh: &Shell, args: &VersusArgs) -> Result<()> {
         .arg(format!("--seeds={}", args.seeds))
         .arg(format!("--first={}", args.first))
         .arg(format!("--minutes={}", args.minutes))
+        .args(args.only.as_ref().map(|kind| format!("--kinds={kind}")))
         .args(args.at_least.map(|count| format!("--at-least={count}")))
         .args(args.no_shrink.then_some("--no-shrink"))
         .run()?;

@@ -100,7 +100,7 @@ const STEPS: &[Step] = &[
             let python = tools::python(sh)?;
             all([
                 cmd!(sh, "{python} tests/conformance/test_versus.py").run().map_err(Into::into),
-                conformance::versus(sh, &conformance::FIXED_HISTORIES),
+                conformance::versus(sh, &conformance::fixed_histories()),
             ])
         },
     },

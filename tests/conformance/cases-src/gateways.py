@@ -3,19 +3,10 @@
 Interest and assignments reach other clusters in their own time, and a busy machine may cost the meta group its leader.
 So whatever can be asked twice is polled, with limits that are reached only if a case fails.
 """
-from itertools import combinations
-
-from goldenlib.dsl import HUB_TWO, case
+from goldenlib.dsl import HUB_TWO, case, regions
 
 PATIENCE = 60000
 ANY = {"$any": True}
-
-
-def regions(**servers):
-    """A super-cluster with so many servers in each cluster."""
-    return {"clusters": [{"name": name, "servers": count} for name, count in servers.items()],
-            "links": [{"kind": "gateway", "from": a, "to": b} for a, b in combinations(servers, 2)]}
-
 
 TWO = regions(us=1, eu=1)
 THREE = regions(us=1, eu=1, ap=1)

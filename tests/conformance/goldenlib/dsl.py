@@ -1,5 +1,6 @@
 """The language of cases-src/*.py: functions that write down steps, without expectations."""
 import json
+from itertools import combinations
 
 SINGLE = {"clusters": [{"name": "main", "servers": 1}]}
 # one server each, each its own JetStream domain; "edge" dials "hub"
@@ -19,6 +20,12 @@ ms = 1_000_000
 sec = 1_000_000_000
 
 CASES = []
+
+
+def regions(**servers):
+    """A super-cluster with so many servers in each cluster."""
+    return {"clusters": [{"name": name, "servers": count} for name, count in servers.items()],
+            "links": [{"kind": "gateway", "from": a, "to": b} for a, b in combinations(servers, 2)]}
 
 
 def case(name, split, area, topo=SINGLE, requires=None):
@@ -199,6 +206,11 @@ class Builder:
         self.settle()
         return self.api("CONSUMER.INFO.%s.%s" % (stream, name), **kw)
 
+    def look(self, asset, conn="c"):
+        """The info of a stream (`S`) or a consumer (`S.C`), once that is at rest."""
+        path = "%s.INFO.%s" % ("CONSUMER" if "." in asset else "STREAM", asset)
+        return self.poll_api(path, until={"json": at_rest}, conn=conn, within=40000)
+
     def pull(self, reply, stream, name, domain=None, conn="c", **req):
         """A pull request; the replies go to the subject `reply`."""
         self.settle()
@@ -210,6 +222,17 @@ class Builder:
 
     def ack_nowait(self, ref, kind="+ACK", conn="c"):
         return self.pub("${%s}" % ref, kind, conn=conn)
+
+
+def at_rest(info):
+    """Whether a stream or consumer is absent, or has a leader, the replicas that it is to have and all that it copies."""
+    if "error" in info:
+        return info["error"]["code"] == 404
+    cluster = info.get("cluster", {"leader": "alone"})
+    origins = info.get("sources", []) + [info[key] for key in ("mirror",) if key in info]
+    return ("leader" in cluster and "desired" not in cluster
+            and all(replica["current"] or replica.get("offline") for replica in cluster.get("replicas", []))
+            and all(not origin["lag"] and 0 <= origin["active"] < 1500 * ms for origin in origins))
 
 
 def acks(*names):

@@ -2,12 +2,10 @@
 
 A history is a list of moves. A move is a list of calls of the language of cases (dsl.py) that belong together, each
 (method, arguments, named arguments), so that a history can lose moves and be printed as a case."""
-import random
-
 from .copies import Copies
 from .dsl import CLUSTER3, SINGLE, sec
 from .faults import Faults
-from .moves import PULL, SUBJECTS, call
+from .moves import PULL, SUBJECTS, Moves, call
 from .stores import Stores
 
 IDS = "pqrst"
@@ -26,15 +24,13 @@ def allowed(config):
     return out
 
 
-class History(Faults, Copies, Stores):
+class History(Moves, Faults, Copies, Stores):
     """Makes the moves of one seed. It remembers what it has made, so that most of what it asks for makes sense."""
 
     def __init__(self, seed):
-        self.r = random.Random("history %d" % seed)
-        self.name = "versus-%d" % seed
+        super().__init__("history", seed)
         self.three = self.r.random() < 0.2
         self.topo = CLUSTER3 if self.three else SINGLE
-        self.takes = []
         self.removed = False
         self.consumers = {}
         self.stale = set()
@@ -67,18 +63,6 @@ class History(Faults, Copies, Stores):
         self.moves += [[call("cinfo", "S", name)] for name in PULL]
         if self.copies:
             self.moves += [[call("sleep", 1500)]] + [[call("info", name, {"subjects_filter": ">"})] for name in sorted(self.copies)]
-
-    # -- chance ----------------------------------------------------------------
-    def chance(self, p):
-        return self.r.random() < p
-
-    def pick(self, moves):
-        """One of the moves, by their weights."""
-        return self.r.choices([m for m, _ in moves], [w for _, w in moves])[0]()
-
-    def some(self, options, p):
-        """Each of the options with probability p; a list means one of its values."""
-        return {k: self.r.choice(v) if isinstance(v, list) else v for k, v in options.items() if self.chance(p)}
 
     # -- streams ---------------------------------------------------------------
     def stream_theme(self):
@@ -263,22 +247,9 @@ class History(Faults, Copies, Stores):
         until = self.r.choice(({"pause_until": "2035-01-01T00:00:00Z"}, None))
         return [call("api", "CONSUMER.PAUSE.S." + self.r.choice(PULL), until)]
 
-    def take(self, sub, quiet=150):
-        name = "t%d" % len(self.takes)
-        self.takes.append(name)
-        return call("take", "in." + sub, name, quiet=quiet)
-
     def pull(self):
         name = self.r.choice(PULL + ("P",))
         if name == "P":
             return [call("settle"), self.take("P")]
         request = dict(self.r.choice(self.pulls), batch=self.r.randint(1, 5))
         return [call("pull", "in." + name, "S", name, **request), self.take(name)]
-
-    def ack(self):
-        """Answers a message that came, most likely one of the last ones."""
-        if not self.takes:
-            return self.pull()
-        take = self.takes[-min(len(self.takes), 1 + int(self.r.expovariate(0.7)))]
-        kind = self.r.choice(("+ACK",) * 5 + ("-NAK", "+TERM", "+WPI", "+TERM why", '-NAK {"delay": 600000000000}'))
-        return [call("ack", "%s_%d" % (take, self.r.randrange(3)), kind)]

@@ -1,4 +1,5 @@
 """Plays a history on the real server, and what was recorded on the engine."""
+import collections
 import contextlib
 import json
 import os
@@ -8,7 +9,8 @@ import tempfile
 import time
 
 from .client import ClientError
-from .dsl import SINGLE, Builder, lead
+from .dsl import CLUSTER3, HUB_EDGE, SINGLE, Builder, lead
+from .match import scrub
 from .moves import HistoryBuilder
 from .recorder import Recorder, RecordError, dumps
 from .runner import verify
@@ -25,6 +27,7 @@ class Player(Recorder):
         super().__init__(source, servers)
         self.replies = {}  # name of a take -> of each message, whether it can be answered
         self.absent = set()  # what could not be led
+        self.changes = {}  # name of a change -> the path and the body of its request
         self.limited = any(name in (step.get("payload") or {}).get("json", {}) for step in source["steps"]
                            for name in ("max_msgs", "max_msgs_per_subject", "max_bytes"))
 
@@ -35,15 +38,21 @@ class Player(Recorder):
         """What is chance, but that recorded cases avoid."""
         if key == "pause_remaining":
             return {"$int": True}
+        if key == "Nats-Stream-Identity" and v:
+            return {"$str": True}  # a hash of the time at which the stream was created
         if isinstance(v, str) and (many := VIOLATED_RE.match(v)):
             return {"$pattern": many.group(1) + "{any}"}  # in the order of a hash map
         out = super().norm(v, key, parent)
+        if key == "alternates" and isinstance(v, list) and len({one["cluster"] for one in v}) < len(v):
+            return {"$unordered": out}  # equally near
         if key == "state" and isinstance(v, dict) and v.get("deleted") == [0]:
             # the real server says so of an empty stream (known.json); that is no reason to end a history
             out.update(deleted={"$optional": out["deleted"]}, num_deleted={"$optional": out["num_deleted"]})
         if not self.alone and self.limited and isinstance(v, dict) and v.get("num_ack_pending"):
             # what comes first there: that a message had to go for a new one, or that the new one is delivered
             out["ack_floor"]["stream_seq"] = {"$int": [0, v["delivered"]["stream_seq"]]}
+        if not self.alone and self.changes and key in ("delivered", "ack_floor") and not v["consumer_seq"]:
+            out["stream_seq"] = {"$int": True}  # it begins anew if it moves before its first delivery (known.json)
         if key == "state" and isinstance(v, dict) and str(v.get("last_ts")).startswith("1754-"):
             out["last_ts"] = {"$any": True}  # there was none yet (known.json)
         if key == "state" and isinstance(v, dict) and v.get("last_seq") == 0:
@@ -66,6 +75,8 @@ class Player(Recorder):
             return self.taken(step)
         if step["op"] == "lead":
             return self.led(step)
+        if step["op"] == "change":
+            return self.changed(step)
         ref = REF_RE.search(step.get("subject", ""))
         if ref and not self.can_answer(*ref.groups()):
             return []
@@ -96,6 +107,24 @@ class Player(Recorder):
         self.ex.env.update(caps)
         return [out, nothing]
 
+    def changed(self, step):
+        """Updates what the server has; if it has nothing, asks for just the fields."""
+        stream, _, consumer = step["asset"].partition(".")
+        info = "$JS.API.%s.INFO.%s" % ("CONSUMER" if consumer else "STREAM", step["asset"])
+        message = self.ex.op_request({"conn": step["conn"], "subject": info}, None)["msg"]
+        if message is None:
+            raise RecordError("%s does not answer" % step["asset"])
+        had = scrub(json.loads(message.payload or "{}")).get("config")
+        if not had and step["only_if_there"]:
+            return []
+        had = had or ({"durable_name": consumer} if consumer else {"name": stream})
+        body = {key: value for key, value in {**had, **step["fields"]}.items() if value is not None}
+        request = ("STREAM.UPDATE." + stream, body)
+        if consumer:
+            request = ("CONSUMER.CREATE." + step["asset"], {"stream_name": stream, "config": body, "action": "update"})
+        self.changes[step["name"]] = request
+        b = Builder("", "", "", self.source["topology"], None)
+        return [self.record_step(b.api(*request, conn=step["conn"], mask=step.get("mask")).steps[0])]
 
     def led(self, step):
         """Lets a server lead, if what it is to lead is there."""
@@ -121,8 +150,9 @@ class Unplayable(Exception):
 class Difference:
     """The first thing that the engine says differently, and the history up to there."""
 
-    def __init__(self, text, player):
+    def __init__(self, text, player, case=None):
         self.text = text
+        self.case = case
         self.player = player
         first = re.match(r"step (\d+): (.*)", text)
         self.step = int(first.group(1)) if first else 0
@@ -130,6 +160,7 @@ class Difference:
         paths = sorted({line.split(":")[0] for line in text.splitlines()[1:]})
         subject = re.search(r'"subject":"([^"]*)"', text)
         self.kind = re.sub(r"\d+", "#", "%s %s" % (subject.group(1) if subject else "", paths))
+        self.kind += " ".join(re.findall(r"err_code\D+(\d+)", text.partition("\n")[2]))
 
 
 class Clusters:
@@ -138,16 +169,17 @@ class Clusters:
 
     def __init__(self, nats_server):
         self.nats_server = nats_server
-        self.idle = []
+        self.idle = collections.defaultdict(list)  # by topology
 
     def play(self, source):
         """-> the case that was recorded, and its Player"""
-        lone = source["topology"] == SINGLE
+        lone = source["topology"] in (SINGLE, HUB_EDGE)
+        idle = self.idle[json.dumps(source["topology"])]
         servers = None
         try:
             if not lone:
                 with contextlib.suppress(IndexError):
-                    servers = self.idle.pop()
+                    servers = idle.pop()
             if not servers:
                 servers = RealServers(source["topology"], self.nats_server)
                 servers.start()
@@ -155,7 +187,7 @@ class Clusters:
             case = player.record()
             if not lone and "requires" not in source:
                 servers.wipe()
-                self.idle.append(servers)
+                idle.append(servers)
                 servers = None
             return case, player
         finally:
@@ -163,7 +195,7 @@ class Clusters:
                 servers.stop()
 
     def stop(self):
-        for servers in self.idle:
+        for servers in sum(self.idle.values(), []):
             servers.stop()
 
 
@@ -185,7 +217,7 @@ def play(moves, topo, clusters, replay):
     if told.returncode == 0:
         return None
     text = told.stdout.partition("\n")[2] + told.stderr
-    return Difference(text.rstrip(), player)
+    return Difference(text.rstrip(), player, case)
 
 
 # -- as the source of a case -----------------------------------------------------
@@ -193,12 +225,18 @@ def play(moves, topo, clusters, replay):
 def source(name, topo, moves, difference):
     """What there is to write into cases-src/ to have a history as a case."""
     used = {ref for move in moves for method, args, _ in move if method == "ack" for ref in args[:1]}
-    lines = ['@case("%s", "streams", "versus"%s)' % (name, "" if topo == SINGLE else ", topo=CLUSTER3"),
+    where = "" if topo == SINGLE else ", topo=%s" % ("CLUSTER3" if topo == CLUSTER3 else topo)
+    lines = ['@case("%s", "streams", "versus"%s)' % (name, where),
              "def _(c):", '    """What this shows."""']
     for move in moves:
         for method, args, named in move:
             if method == "take":
                 method, args, named = taken(args, named, used, difference.player)
+            if method == "change":
+                if args[1] not in difference.player.changes:
+                    continue
+                method, args = "api", difference.player.changes[args[1]]
+                named = {key: value for key, value in named.items() if key != "only_if_there"}
             if method == "ack" and not difference.player.can_answer(*args[0].split("_")):
                 continue
             if method == "lead":

@@ -358,7 +358,7 @@ class Recorder:
         elif op in ("request", "poll"):
             if op == "poll":
                 if not self.until_ok(step["until"], obs):
-                    raise RecordError("poll: never became %s, last: %s" % (step["until"], show(obs["msg"].brief() if obs["msg"] else None, 900)))
+                    raise RecordError("poll: never became %s, last: %s" % (step["until"], obs["msg"] and obs["msg"].payload))
                 import time
                 time.sleep(0.25)
                 obs = self.ex._request(step, 5000)
