@@ -195,9 +195,14 @@ impl Headers {
         }
     }
 
-    /// Returns the block as a stream stores it: without status, and `None` when nothing else was there.
+    /// Returns the block as a stream stores it: without status and without the header in which servers tell
+    /// each other about the client, and `None` when nothing else was there.
     pub fn for_storage(&self) -> Option<Self> {
+        const CLIENT: &str = "Nats-Request-Info";
         let stored = self.without_status();
+        if stored.lines().any(|line| line.text.starts_with(CLIENT.as_bytes())) {
+            return stored.without(|name| name == CLIENT);
+        }
         (stored.len() == self.len() || &stored.0[..] != EMPTY).then_some(stored)
     }
 

@@ -123,12 +123,14 @@ pub fn admit(
     if action == ConsumerAction::Update {
         return Err(ApiError::CONSUMER_DOES_NOT_EXIST);
     }
-    let listed = others.iter().filter(|other| !other.direct).count() as u64;
+    // Those that serve mirrors and sources are beyond the limit.
+    let counts = |config: &ConsumerConfig| !config.direct && !config.sourcing;
+    let listed = others.iter().filter(|other| counts(other)).count() as u64;
     let most = limit(stream.max_consumers).or_else(|| limit(max_consumers));
-    if most.is_some_and(|most| listed >= most) {
+    if counts(&config) && most.is_some_and(|most| listed >= most) {
         return Err(ApiError::MAXIMUM_CONSUMERS);
     }
-    if stream.retention == Retention::WorkQueue && !config.direct && !config.sourcing {
+    if stream.retention == Retention::WorkQueue && counts(&config) {
         check_work_queue(&config, others)?;
     }
     check_length(&config, stream)?;

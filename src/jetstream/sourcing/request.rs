@@ -8,6 +8,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::jetstream::api::REQUIRED_API_LEVEL;
 use crate::kernel::{Rng, Time};
 use crate::nats::api::{
     AckPolicy, ApiError, ClientTime, ConsumerConfig, DeliverPolicy, ReplayPolicy, to_json,
@@ -106,10 +107,9 @@ impl Sourcing {
     /// Returns the API level that the request requires; and for a source, the identity of the origin, if it
     /// is known.
     fn headers(&self) -> Headers {
-        const LEVEL: &str = "Nats-Required-Api-Level";
         match self.kind {
-            Kind::Mirror => Headers::new([(LEVEL, "4")]),
-            Kind::Source => Headers::new([(LEVEL, "5"), (IDENTITY, &*self.identity)]),
+            Kind::Mirror => Headers::new([(REQUIRED_API_LEVEL, "4")]),
+            Kind::Source => Headers::new([(REQUIRED_API_LEVEL, "5"), (IDENTITY, &*self.identity)]),
         }
     }
 

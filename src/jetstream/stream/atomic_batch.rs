@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::jetstream::api::{REQUIRED_API_LEVEL, check_api_level};
 use crate::kernel::{Span, Time};
 use crate::nats::Message;
 use crate::nats::api::ApiError;
@@ -96,7 +97,8 @@ impl Stream {
         let waiting = batches.get(id).map_or(0, |open| open.messages.len());
         if waiting == 0 {
             if number != 1 {
-                let stored = number.saturating_sub(u64::from(known.batch_commit == Some("eob")));
+                // As in the server, 0 with `eob` wraps around.
+                let stored = number.wrapping_sub(u64::from(known.batch_commit == Some("eob")));
                 return PublishDecision::refused(if stored > MAX_MESSAGES as u64 {
                     ApiError::batch_too_large(MAX_MESSAGES)
                 } else {
@@ -116,6 +118,15 @@ impl Stream {
                 return PublishDecision::refused(ApiError::BATCH_INVALID_COMMIT);
             }
         };
+        if let Err(error) = check_api_level(message.headers.as_ref()) {
+            batches.remove(id);
+            return PublishDecision::Refused { error, abandoned: abandoned("unsupported") };
+        }
+        let mut message = message.clone();
+        if message.header(REQUIRED_API_LEVEL).is_some() {
+            message.headers =
+                message.headers.and_then(|all| all.without(|name| name == REQUIRED_API_LEVEL));
+        }
         if number != waiting as u64 + 1 || (waiting == 0 && !stores) {
             let was_open = batches.remove(id).is_some();
             let abandoned = was_open.then(|| abandoned("incomplete")).flatten();
@@ -129,7 +140,7 @@ impl Stream {
         if !ends {
             let new = || AtomicBatch { messages: Vec::new(), last: arrival.now };
             let open = batches.entry(id.into()).or_insert_with(new);
-            open.messages.push(message.clone());
+            open.messages.push(message);
             open.last = arrival.now;
             return PublishDecision::Staged { batch: id.into(), number };
         }

@@ -6,7 +6,7 @@ use crate::nats::{LAST_SUBJECT_SEQUENCE, Message};
 pub(super) const SCHEDULE: &str = "Nats-Schedule";
 
 /// The headers that a stream acts on, read in one pass; each value as the server finds it: exact case, first
-/// occurrence, an empty one counts as absent.
+/// occurrence, an empty one counts as absent. Only an empty commit or time zone is there, and invalid.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct KnownHeaders<'a> {
     pub(super) msg_id: Option<&'a str>,
@@ -83,13 +83,11 @@ impl<'a> KnownHeaders<'a> {
             &mut self.source,
             &mut self.batch_id,
             &mut self.batch_seq,
-            &mut self.batch_commit,
             &mut self.schedule,
             &mut self.schedule_ttl,
             &mut self.schedule_target,
             &mut self.schedule_source,
             &mut self.schedule_rollup,
-            &mut self.schedule_zone,
             &mut self.schedule_next,
             &mut self.scheduler,
         ];
@@ -105,16 +103,6 @@ impl<'a> KnownHeaders<'a> {
             || self.expected_last_subject_seq.is_some()
             || self.expected_last_subject.is_some()
             || self.expected_last_msg_id.is_some()
-    }
-
-    /// Returns whether it has any of the headers that define a schedule.
-    pub(super) fn has_schedule(&self) -> bool {
-        self.schedule.is_some()
-            || self.schedule_ttl.is_some()
-            || self.schedule_target.is_some()
-            || self.schedule_source.is_some()
-            || self.schedule_rollup.is_some()
-            || self.schedule_zone.is_some()
     }
 }
 
@@ -138,7 +126,7 @@ mod tests {
         assert_eq!(known.ttl, None);
         assert_eq!(known.expected_last_seq, Some(u64::MAX));
         assert_eq!(known.rollup, Some("a"));
-        assert!(known.expects_anything() && !known.has_schedule());
+        assert!(known.expects_anything());
         assert_eq!(KnownHeaders::of(&Message::new("a", "")), KnownHeaders::default());
     }
 }

@@ -7,8 +7,9 @@ use std::sync::Arc;
 use crate::nats::{Message, Subject};
 
 use super::atomic_batch::Batches;
-use super::counter::Total;
+use super::counter::{SOURCES, Total};
 use super::fast_batch::FastBatches;
+use super::headers::SCHEDULE;
 use super::{Stream, StreamCommand};
 
 /// The state that only the leader of a stream has.
@@ -25,6 +26,8 @@ pub(super) struct Inflight {
     pub(super) messages: u64,
     pub(super) bytes: u64,
     subjects: BTreeMap<Subject, u64>,
+    /// The subjects whose last message is a schedule.
+    schedules: BTreeSet<Subject>,
     msg_ids: BTreeSet<Arc<str>>,
     /// The running totals of counters, and the number of messages in flight for each.
     totals: BTreeMap<Subject, (Total, u64)>,
@@ -62,11 +65,16 @@ impl Inflight {
         self.messages += 1;
         self.bytes += stream.size_of(message);
         *self.subjects.entry(Arc::clone(&message.subject)).or_default() += 1;
+        if stream.config.allow_msg_schedules && message.header(SCHEDULE).is_some() {
+            self.schedules.insert(Arc::clone(&message.subject));
+        } else {
+            self.schedules.remove(&message.subject);
+        }
         if let Some(id) = message.header("Nats-Msg-Id") {
             self.msg_ids.insert(id.into());
         }
         if stream.config.allow_msg_counter
-            && let Some(total) = Total::of_payload(&message.payload)
+            && let Some(total) = Total::of(&message.payload, message.header(SOURCES))
         {
             let entry = self.totals.entry(Arc::clone(&message.subject)).or_default();
             *entry = (total, entry.1 + 1);
@@ -80,6 +88,7 @@ impl Inflight {
             *count = count.saturating_sub(1);
             if *count == 0 {
                 self.subjects.remove(&message.subject);
+                self.schedules.remove(&message.subject);
             }
         }
         if let Some(id) = message.header("Nats-Msg-Id") {
@@ -95,6 +104,10 @@ impl Inflight {
 
     pub(super) fn has_subject(&self, subject: &str) -> bool {
         self.subjects.contains_key(subject)
+    }
+
+    pub(super) fn has_schedule(&self, subject: &str) -> bool {
+        self.schedules.contains(subject)
     }
 
     pub(super) fn count_of(&self, subject: &str) -> u64 {

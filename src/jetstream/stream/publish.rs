@@ -139,7 +139,7 @@ impl Stream {
         let raised = known.ttl.and_then(|text| ttl::raised(message, text, &self.config));
         let mut message = schedule::rolled_up(raised.unwrap_or_else(|| message.clone()), known);
         if let Some(total) = total {
-            message.payload = total.to_payload();
+            total.write_to(&mut message);
         }
         Publication { message: Arc::new(message), at, wanted }
     }

@@ -5,7 +5,7 @@ use crate::nats::{Headers, Message};
 
 use super::Stream;
 use super::check::Candidate;
-use super::counter::Total;
+use super::counter::{SOURCES, Total, number};
 use super::ttl;
 
 /// Returns whether `used` exceeds a limit of the configuration (-1 or 0: none).
@@ -40,7 +40,7 @@ impl Candidate<'_> {
     /// Checks that an increment is a number, and that nothing conflicts with it.
     pub(super) fn increment_allowed(&self) -> Result<(), ApiError> {
         let Some(increment) = self.known.increment else { return Ok(()) };
-        if Total::parse(increment).is_none() {
+        if number(increment).is_none() {
             return Err(ApiError::COUNTER_INVALID_INCREMENT);
         }
         if !self.stream.config.allow_msg_counter {
@@ -160,7 +160,7 @@ impl Candidate<'_> {
         if !self.stream.config.allow_msg_counter {
             return Ok(None);
         }
-        let Some(increment) = self.known.increment.and_then(Total::parse) else {
+        let Some(increment) = self.known.increment.and_then(number) else {
             return Err(ApiError::COUNTER_MISSING_INCREMENT);
         };
         let subject = &self.message.subject;
@@ -168,10 +168,16 @@ impl Candidate<'_> {
             Some(total) => total.clone(),
             None => match self.stream.store.last_of(subject) {
                 None => Total::default(),
-                Some(last) => Total::of_payload(&last.payload).ok_or(ApiError::COUNTER_BROKEN)?,
+                Some(last) => Total::of(&last.payload, last.header(SOURCES))
+                    .ok_or(ApiError::COUNTER_BROKEN)?,
             },
         };
-        Ok(Some(Total(before.0 + increment.0)))
+        match self.known.source {
+            Some(from) => {
+                before.plus_sourced(self.message, from).map(Some).ok_or(ApiError::COUNTER_BROKEN)
+            }
+            None => Ok(Some(before.plus(increment))),
+        }
     }
 
     /// Checks the size of the message, with `total` as its payload if it is a counter.

@@ -50,8 +50,8 @@ impl Stream {
         };
         let mut removed = self.enforce_subject_limit(&stored.subject);
         removed.extend(self.enforce_stream_limits());
-        let mut replaced = self.roll_up(message, seq);
-        replaced.extend(self.note_schedule(&stored));
+        let replaced = self.roll_up(message, seq);
+        self.note_schedule(&stored);
         let republished = last_of_subject.and_then(|last| self.republished(&stored, last));
         Applied::Stored(Stored { message: stored, removed, replaced, republished })
     }
@@ -64,12 +64,16 @@ impl Stream {
         self.last_msg_id = id;
     }
 
-    /// Removes the messages that one with `Nats-Rollup` replaces.
+    /// Removes the messages that one with `Nats-Rollup` replaces, and the schedule that it ends.
     fn roll_up(&mut self, message: &Message, seq: u64) -> Removed {
-        let rollup = message.header(ROLLUP);
-        let Some(filter) = self.rolled_up(&message.subject, rollup) else { return Vec::new() };
-        let filter = filter.to_owned();
-        self.store.purge(&PurgeRequest { seq, filter, keep: 0 })
+        let mut replaced = match self.rolled_up(&message.subject, message.header(ROLLUP)) {
+            Some(filter) => {
+                self.store.purge(&PurgeRequest { seq, filter: filter.to_owned(), keep: 0 })
+            }
+            None => Vec::new(),
+        };
+        replaced.extend(self.purge_schedule(message, seq));
+        replaced
     }
 
     /// Returns the subject whose older messages a message with this `Nats-Rollup` replaces; empty for all of

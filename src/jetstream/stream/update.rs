@@ -2,7 +2,7 @@
 
 use crate::nats::api::{ApiError, ConsumerConfig, ConsumerLimits, Retention, StreamConfig};
 
-use super::validate::{Limits, check_replicas, check_resources};
+use super::validate::{COUNTER_WITH_TTL, Limits, check_replicas, check_resources};
 
 /// Checks the change from one normalised configuration to another. If it seals the stream, the result also
 /// denies everything that would change it, as in the server.
@@ -15,6 +15,10 @@ pub fn check_update(
     limits: Limits,
 ) -> Result<StreamConfig, ApiError> {
     let wrong = |why: &str| Err(ApiError::invalid_config(why));
+    // Delete markers have turned TTLs on by now, and the server checks an update a second time.
+    if new.allow_msg_counter && new.allow_msg_ttl {
+        return wrong(COUNTER_WITH_TTL);
+    }
     check_replicas(&new, limits)?;
     if new.storage != old.storage {
         return wrong("stream configuration update can not change storage type");

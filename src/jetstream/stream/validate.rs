@@ -16,6 +16,7 @@ const MAX_METADATA: usize = 128 * 1024;
 const MAX_REPLICAS: i64 = 5;
 const DEFAULT_WINDOW: i64 = 120_000_000_000;
 const MIN_AGE: i64 = 100_000_000;
+pub(super) const COUNTER_WITH_TTL: &str = "counter stream cannot use message TTLs";
 
 /// The limits of the account and the server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -77,19 +78,19 @@ pub fn normalise_update(
     } else {
         check_sources(&config)?;
     }
-    check_origins(&mut config, known)?;
+    check_origins(&mut config, known, pedantic)?;
     if config.mirror.is_none() && config.sources.is_empty() && config.subjects.is_empty() {
         config.subjects.push(config.name.clone());
     }
     check_subjects(&config)?;
+    check_transform(&config)?;
+    check_republish(&mut config, pedantic)?;
     if config.placement.as_ref().is_some_and(|p| !p.preferred.is_empty()) {
         return wrong("preferred server not permitted in placement");
     }
     if config.placement.as_ref().is_some_and(|p| p.cluster.is_empty() && p.tags.is_empty()) {
         config.placement = None;
     }
-    check_transform(&config)?;
-    check_republish(&mut config)?;
     manage_metadata(&mut config);
     Ok(config)
 }
@@ -211,7 +212,7 @@ fn check_features(config: &mut StreamConfig, pedantic: bool) -> Result<(), ApiEr
             return wrong("counter stream cannot use discard new");
         }
         if config.allow_msg_ttl {
-            return wrong("counter stream cannot use message TTLs");
+            return wrong(COUNTER_WITH_TTL);
         }
         if config.allow_msg_schedules {
             return wrong("counter stream cannot use message schedules");
@@ -228,9 +229,6 @@ fn check_features(config: &mut StreamConfig, pedantic: bool) -> Result<(), ApiEr
         }
         if marker < 1_000_000_000 {
             return wrong("subject delete marker TTL must be at least 1 second");
-        }
-        if config.mirror.is_some() {
-            return wrong("subject delete markers forbidden on mirrors");
         }
         if pedantic && !config.allow_msg_ttl {
             return wrong("subject delete marker cannot be set if message TTLs are disabled");
@@ -321,10 +319,25 @@ fn check_transform(config: &StreamConfig) -> Result<(), ApiError> {
     }
 }
 
-fn check_republish(config: &mut StreamConfig) -> Result<(), ApiError> {
+fn check_republish(config: &mut StreamConfig, pedantic: bool) -> Result<(), ApiError> {
     let Some(republish) = &mut config.republish else { return Ok(()) };
     if republish.src.is_empty() {
+        if pedantic {
+            return Err(ApiError::pedantic("republish source can not be empty"));
+        }
         ">".clone_into(&mut republish.src);
+    }
+    // If all messages are transformed, they can be republished as they are stored without a cycle.
+    if let (Some(transform), [only]) = (&config.subject_transform, config.subjects.as_slice())
+        && transform.src == *only
+        && republish.src == ">"
+        && republish.dest == ">"
+    {
+        if pedantic {
+            return Err(ApiError::pedantic("implicit republish based on subject transform"));
+        }
+        republish.src.clone_from(&transform.dest);
+        republish.dest.clone_from(&transform.dest);
     }
     let src = &republish.src;
     if config.subjects.iter().any(|subject| overlaps(subject, &republish.dest)) {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::jetstream::sourcing::{origin_id, source_id};
 use crate::nats::api::{ApiError, StreamConfig, StreamSource, SubjectTransform};
-use crate::nats::subject::{is_literal, is_valid_pattern, overlaps};
+use crate::nats::subject::{is_literal, is_subset, is_valid_pattern, overlaps};
 use crate::nats::transform::Transform;
 
 use super::validate::is_stream_name;
@@ -18,11 +18,17 @@ pub type ConfigLookup<'a> = &'a dyn Fn(&str) -> Option<Arc<StreamConfig>>;
 pub(super) fn check_origins(
     config: &mut StreamConfig,
     known: ConfigLookup<'_>,
+    pedantic: bool,
 ) -> Result<(), ApiError> {
     let smaller = |own: i32, origin: i32| own > 0 && origin > 0 && own < origin;
     if let Some(origin) = config.mirror.as_ref().and_then(|mirror| here(mirror, known)) {
         if smaller(config.max_msg_size, origin.max_msg_size) {
             return Err(ApiError::MIRROR_MAX_MSG_SIZE);
+        }
+        if pedantic && config.mirror_direct != origin.allow_direct {
+            return Err(ApiError::pedantic(
+                "origin stream has direct get set, mirror has it disabled",
+            ));
         }
         config.mirror_direct = origin.allow_direct;
     }
@@ -30,6 +36,7 @@ pub(super) fn check_origins(
     if origins.any(|origin| smaller(config.max_msg_size, origin.max_msg_size)) {
         return Err(ApiError::SOURCE_MAX_MSG_SIZE);
     }
+    check_externals(config)?;
     if is_own_origin(config, known) {
         return Err(ApiError::invalid_config("detected cycle"));
     }
@@ -86,15 +93,21 @@ pub(super) fn check_mirror(config: &StreamConfig) -> Result<(), ApiError> {
         return Err(ApiError::MIRROR_WITH_SCHEDULES);
     }
     check_consumer(mirror, ApiError::MIRROR_CONSUMER_INVALID)?;
-    if mirror.external.is_none() && !is_stream_name(&mirror.name) {
-        return Err(ApiError::MIRROR_INVALID_NAME);
-    }
     if !mirror.filter_subject.is_empty() && !mirror.subject_transforms.is_empty() {
         return Err(ApiError::MIRROR_MULTIPLE_FILTERS);
     }
+    if config.subject_delete_marker_ttl > 0 {
+        return Err(ApiError::invalid_config("subject delete markers forbidden on mirrors"));
+    }
     let errors = [ApiError::mirror_transform_source, ApiError::mirror_transform];
-    check_source_transforms(mirror, errors, ApiError::MIRROR_OVERLAPPING_FILTERS)?;
-    check_external(mirror)
+    check_source_transforms(mirror, errors)?;
+    if has_filters_that(overlaps, mirror) {
+        return Err(ApiError::MIRROR_OVERLAPPING_FILTERS);
+    }
+    if mirror.external.is_none() && !is_stream_name(&mirror.name) {
+        return Err(ApiError::MIRROR_INVALID_NAME);
+    }
+    Ok(())
 }
 
 pub(super) fn check_sources(config: &StreamConfig) -> Result<(), ApiError> {
@@ -102,7 +115,7 @@ pub(super) fn check_sources(config: &StreamConfig) -> Result<(), ApiError> {
         return Err(ApiError::SOURCE_WITH_SCHEDULES);
     }
     for (index, source) in config.sources.iter().enumerate() {
-        if source.external.is_none() && !is_stream_name(&source.name) {
+        if !is_stream_name(&source.name) {
             return Err(ApiError::SOURCE_INVALID_NAME);
         }
         let id = source_id(source);
@@ -112,9 +125,11 @@ pub(super) fn check_sources(config: &StreamConfig) -> Result<(), ApiError> {
         if !source.filter_subject.is_empty() && !source.subject_transforms.is_empty() {
             return Err(ApiError::SOURCE_MULTIPLE_FILTERS);
         }
-        let overlapping = ApiError::SOURCE_OVERLAPPING_FILTERS;
         let errors = [ApiError::source_transform_source, ApiError::source_transform];
-        check_source_transforms(source, errors, overlapping)?;
+        check_source_transforms(source, errors)?;
+        if has_filters_that(is_subset, source) {
+            return Err(ApiError::SOURCE_OVERLAPPING_FILTERS);
+        }
         check_consumer(source, ApiError::SOURCE_CONSUMER_INVALID)?;
         // One consumer cannot serve two sources.
         let origin = source.consumer.as_ref().map(|_| origin_id(source));
@@ -122,7 +137,6 @@ pub(super) fn check_sources(config: &StreamConfig) -> Result<(), ApiError> {
         if config.sources[..index].iter().any(shared) {
             return Err(ApiError::SOURCE_CONSUMER_DUPLICATE);
         }
-        check_external(source)?;
     }
     Ok(())
 }
@@ -157,10 +171,8 @@ fn check_consumer(source: &StreamSource, invalid: ApiError) -> Result<(), ApiErr
 fn check_source_transforms(
     source: &StreamSource,
     [bad_source, bad_transform]: [fn(String) -> ApiError; 2],
-    overlapping: ApiError,
 ) -> Result<(), ApiError> {
-    for (index, transform) in source.subject_transforms.iter().enumerate() {
-        let SubjectTransform { src, dest } = transform;
+    for SubjectTransform { src, dest } in &source.subject_transforms {
         if !src.is_empty() && !is_valid_pattern(src) {
             return Err(bad_source(format!("invalid subject {src}")));
         }
@@ -169,28 +181,38 @@ fn check_source_transforms(
         {
             return Err(bad_transform(why.to_string()));
         }
-        let earlier = &source.subject_transforms[..index];
-        if earlier.iter().any(|other| overlaps(&other.src, src)) {
-            return Err(overlapping);
-        }
     }
     Ok(())
 }
 
-fn check_external(source: &StreamSource) -> Result<(), ApiError> {
-    let Some(external) = &source.external else { return Ok(()) };
-    let (api, deliver) = (&external.api, &external.deliver);
-    if !api.is_empty() && (!is_valid_pattern(api) || !is_literal(api)) {
-        let why = format!(
-            "stream external api prefix \"{api}\" must be a valid subject without wildcards"
-        );
-        return Err(ApiError::invalid_config(why));
+/// Returns whether the filters of any two transforms of a source `collide`.
+fn has_filters_that(collide: fn(&str, &str) -> bool, source: &StreamSource) -> bool {
+    let all = &source.subject_transforms;
+    all.iter().enumerate().any(|(index, one)| {
+        all[..index]
+            .iter()
+            .any(|other| collide(&one.src, &other.src) || collide(&other.src, &one.src))
+    })
+}
+
+fn check_externals(config: &StreamConfig) -> Result<(), ApiError> {
+    let origins = config.mirror.iter().chain(&config.sources);
+    let externals = origins.filter_map(|origin| origin.external.as_ref());
+    let is_wrong =
+        |prefix: &str| !(prefix.is_empty() || is_valid_pattern(prefix) && is_literal(prefix));
+    if let Some(external) = externals.clone().find(|external| is_wrong(&external.deliver)) {
+        return Err(ApiError::external_deliver_wildcards(&external.deliver));
     }
-    if api == "$JS.API" {
-        return Err(ApiError::external_api_overlap(api, "$JS.API"));
-    }
-    if !deliver.is_empty() && (!is_valid_pattern(deliver) || !is_literal(deliver)) {
-        return Err(ApiError::external_deliver_wildcards(deliver));
+    for api in externals.map(|external| &external.api) {
+        if is_wrong(api) {
+            let why = format!(
+                "stream external api prefix \"{api}\" must be a valid subject without wildcards"
+            );
+            return Err(ApiError::invalid_config(why));
+        }
+        if api == "$JS.API" {
+            return Err(ApiError::external_api_overlap(api, "$JS.API"));
+        }
     }
     Ok(())
 }

@@ -38,7 +38,7 @@ impl Cluster {
     /// Returns the header with the stream's identity, for the answer to a request for a consumer that serves
     /// a mirror or source.
     pub(crate) fn identity_of(&self, stream: &str, config: &ConsumerConfig) -> Option<Headers> {
-        let known = self.assignments.get(stream).filter(|_| config.sourcing)?;
+        let known = self.assignments.get(stream).filter(|_| config.sourcing || config.direct)?;
         Some(Headers::new([(IDENTITY, identity(known.created))]))
     }
 }

@@ -158,7 +158,7 @@ impl HostedStream {
             }
             Applied::Skipped { seq, replaced } => {
                 if let [publication] = command.publications() {
-                    self.skipped(seq, publication, replaced, effects);
+                    self.skipped(seq, publication, &replaced, effects);
                 }
                 if let StreamCommand::Publish(publication) = command {
                     let message = &publication.message;
@@ -218,11 +218,7 @@ impl HostedStream {
         let (subject, publication) = (Arc::clone(&message.subject), publication.clone());
         effects.push(Effect::Note(Note::Stored { stream, seq, subject, publication }));
         self.removed(removed.clone(), Removal::Limit, effects);
-        self.removed(replaced.clone(), Removal::Rollup, effects);
-        if message.header(ROLLUP).is_none() && !replaced.is_empty() {
-            // A schedule has replaced them.
-            effects.push(self.notify(StoreEvent::Removed(replaced.clone())));
-        }
+        self.replaced(replaced, message.header(ROLLUP), effects);
         if let Some(message) = republished.as_ref().filter(|_| self.leading) {
             effects.push(Effect::Publish(message.clone()));
         }
@@ -232,12 +228,25 @@ impl HostedStream {
         &self,
         seq: u64,
         publication: &Publication,
-        replaced: Removed,
+        replaced: &Removed,
         effects: &mut Effects,
     ) {
-        let (stream, publication) = (Arc::clone(&self.name), publication.clone());
-        effects.push(Effect::Note(Note::Unwanted { stream, seq, publication }));
-        self.removed(replaced, Removal::Rollup, effects);
+        let (stream, rollup) = (Arc::clone(&self.name), publication.message.header(ROLLUP));
+        effects.push(Effect::Note(Note::Unwanted {
+            stream,
+            seq,
+            publication: publication.clone(),
+        }));
+        self.replaced(replaced, rollup, effects);
+    }
+
+    /// Records the messages that one with this `Nats-Rollup` has replaced. Without one, they were a schedule
+    /// that it has ended, of which consumers hear in no other way.
+    fn replaced(&self, replaced: &Removed, rollup: Option<&str>, effects: &mut Effects) {
+        self.removed(replaced.clone(), Removal::Rollup, effects);
+        if rollup.is_none() && !replaced.is_empty() {
+            effects.push(self.notify(StoreEvent::Removed(replaced.clone())));
+        }
     }
 
     /// Returns the acknowledgement of a stored message.
@@ -292,7 +301,7 @@ impl HostedStream {
                     stored.push(one);
                 }
                 Applied::Skipped { seq, replaced } => {
-                    self.skipped(seq, publication, replaced, effects);
+                    self.skipped(seq, publication, &replaced, effects);
                     last = PubAck::stored(&self.name, domain, seq);
                 }
                 _ => {}
@@ -300,7 +309,11 @@ impl HostedStream {
         }
         if let Some(reply) = reply {
             let (id, count) = (Some(batch.id.to_string()), batch.messages.len() as u64);
-            self.confirm(reply, &PubAck { batch: id, count: Some(count), ..last }, effects);
+            self.confirm(
+                reply,
+                &PubAck { batch: id, count: Some(count), val: None, ..last },
+                effects,
+            );
         }
         self.notify_stored(&stored, effects);
     }

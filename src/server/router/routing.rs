@@ -132,6 +132,8 @@ impl Router {
         let ours = match origin {
             // Of the domain's servers, this one was chosen.
             Origin::Leaf { queues, .. } => queues.iter().any(|queue| **queue == *DOMAIN_QUEUE),
+            // What a server sends itself is not mapped, so a mirror cannot name its own domain.
+            Origin::Internal => false,
             _ => true,
         };
         let mapped = if ours { self.without_domain(to) } else { None };

@@ -14,7 +14,7 @@ use crate::nats::subject::{is_literal, is_valid_subject, matches};
 use crate::nats::time::{parse_rfc3339, rfc3339_unix};
 use crate::nats::{Headers, Message, Subject};
 
-use pattern::{Pattern, Wrong};
+use pattern::{Pattern, Wrong, time_zone};
 
 use super::check::Candidate;
 use super::headers::{KnownHeaders, SCHEDULE};
@@ -47,28 +47,45 @@ impl Schedules {
 }
 
 impl Candidate<'_> {
-    /// Checks the headers that define a schedule, and those that end one.
+    /// Checks the headers that define a schedule, and those that end one. Without a pattern, the others
+    /// that define one mean nothing, but a time zone has to exist.
     pub(super) fn schedule(&self) -> Result<(), ApiError> {
         let known = &self.known;
-        let ends = known.schedule_next.is_some() || known.scheduler.is_some();
-        if (known.has_schedule() || ends) && !self.stream.config.allow_msg_schedules {
-            return Err(ApiError::SCHEDULES_DISABLED);
-        }
-        if let Some(text) = known.schedule {
-            match Pattern::parse(text, known.schedule_zone) {
-                Ok(_) => {}
+        let unknown_zone = known.schedule_zone.is_some_and(|zone| time_zone(zone).is_none());
+        if known.schedule.is_some() || unknown_zone {
+            self.schedules_allowed()?;
+            match Pattern::parse(known.schedule.unwrap_or_default(), known.schedule_zone) {
+                Ok(_) => self.scheduled_message()?,
                 Err(Wrong::Zone) => return Err(ApiError::SCHEDULE_TIME_ZONE_INVALID),
                 Err(Wrong::Pattern) => return Err(ApiError::SCHEDULE_PATTERN_INVALID),
             }
-            self.scheduled_message()?;
         }
-        if ends {
-            let scheduler = known.scheduler.is_some_and(|s| is_valid_subject(s) && is_literal(s));
-            if !scheduler || known.schedule_next != Some(PURGE) {
-                return Err(ApiError::SCHEDULER_INVALID);
-            }
+        match (known.schedule_next, known.scheduler) {
+            (None, None) => Ok(()),
+            (Some(PURGE), Some(scheduler)) => self.ends_schedule(scheduler),
+            _ => Err(ApiError::SCHEDULER_INVALID),
         }
-        Ok(())
+    }
+
+    fn schedules_allowed(&self) -> Result<(), ApiError> {
+        let allowed = self.stream.config.allow_msg_schedules;
+        if allowed { Ok(()) } else { Err(ApiError::SCHEDULES_DISABLED) }
+    }
+
+    /// Checks a message that ends the schedule on the subject `scheduler`. That purges the subject, so it
+    /// must not hold an ordinary message.
+    fn ends_schedule(&self, scheduler: &str) -> Result<(), ApiError> {
+        let is_own = scheduler == &*self.message.subject;
+        if is_own || !is_valid_subject(scheduler) || !is_literal(scheduler) {
+            return Err(ApiError::SCHEDULER_INVALID);
+        }
+        self.schedules_allowed()?;
+        let is_schedule = if self.inflight.has_subject(scheduler) {
+            self.inflight.has_schedule(scheduler)
+        } else {
+            self.stream.store.last_of(scheduler).is_none_or(|last| last.header(SCHEDULE).is_some())
+        };
+        if is_schedule { Ok(()) } else { Err(ApiError::SCHEDULER_INVALID) }
     }
 
     /// Checks the headers for the message that a schedule will publish.
@@ -121,11 +138,22 @@ impl Stream {
         self.schedules.due.first().map(|((at, _), _)| *at)
     }
 
-    /// Updates the schedules after a message was stored. Returns the messages of a schedule that ends with
-    /// it.
-    pub(super) fn note_schedule(&mut self, stored: &StoredMessage) -> Removed {
-        if !self.config.allow_msg_schedules {
+    /// Removes and returns the messages of a schedule that ends with the message `seq`. A copy that allows
+    /// roll-ups does so, too.
+    pub(super) fn purge_schedule(&mut self, message: &Message, seq: u64) -> Removed {
+        let ends =
+            self.config.allow_rollup_hdrs && message.header("Nats-Schedule-Next") == Some(PURGE);
+        let Some(scheduler) = ends.then(|| message.header("Nats-Scheduler")).flatten() else {
             return Vec::new();
+        };
+        self.schedules.set(&scheduler.into(), 0, None);
+        self.store.purge(&PurgeRequest { seq, filter: scheduler.to_owned(), keep: 0 })
+    }
+
+    /// Updates the schedules after a message was stored.
+    pub(super) fn note_schedule(&mut self, stored: &StoredMessage) {
+        if !self.config.allow_msg_schedules {
+            return;
         }
         let zone = stored.header("Nats-Schedule-Time-Zone");
         let pattern = stored.header(SCHEDULE).and_then(|text| Pattern::parse(text, zone).ok());
@@ -135,20 +163,14 @@ impl Stream {
         let (Some(scheduler), Some(next)) =
             (stored.header("Nats-Scheduler"), stored.header("Nats-Schedule-Next"))
         else {
-            return Vec::new();
+            return;
         };
         let scheduler: Subject = scheduler.into();
-        if next == PURGE {
-            self.schedules.set(&scheduler, 0, None);
-            let filter = scheduler.to_string();
-            return self.store.purge(&PurgeRequest { seq: stored.seq, filter, keep: 0 });
-        }
         if let (Some((seq, _)), Some(next)) =
             (self.schedules.subjects.get(&*scheduler).copied(), parse_rfc3339(next))
         {
             self.schedules.set(&scheduler, seq, Some(since_world_began(next)));
         }
-        Vec::new()
     }
 
     /// Returns the scheduled messages that are due now. Schedules whose message was removed are forgotten.

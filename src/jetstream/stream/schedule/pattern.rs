@@ -61,7 +61,7 @@ impl Pattern {
 
 /// Looks up a zone in the embedded IANA database. The system's is never used, so that a world runs alike on
 /// every machine.
-fn time_zone(name: &str) -> Option<TimeZone> {
+pub(super) fn time_zone(name: &str) -> Option<TimeZone> {
     // Go's name for the zone of the machine; simulated servers run in UTC.
     if name == "Local" {
         return Some(TimeZone::UTC);
