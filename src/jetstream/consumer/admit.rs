@@ -65,6 +65,7 @@ pub fn check_create_request(
             if config.durable_name != name {
                 return Err(ApiError::CONSUMER_NAME_MISMATCH);
             }
+            name.clone_into(&mut config.name);
         }
         ConsumerCall::Create { name: Some(name), filter } => {
             if config.is_durable() && config.durable_name != name {
@@ -84,7 +85,8 @@ pub fn check_create_request(
             return Err(ApiError::CREATE_FILTER_MISMATCH);
         }
     }
-    if !clustered && config.num_replicas > 1 {
+    // A direct consumer lives on one server only.
+    if (!clustered || config.direct) && config.num_replicas > 1 {
         return Err(ApiError::REPLICAS_NOT_SUPPORTED);
     }
     Ok(if config.is_durable() { config.durable_name.clone() } else { config.name.clone() })

@@ -152,7 +152,8 @@ impl Call<'_> {
     fn delete_consumer(&self, stream: &str, name: &str) -> Result {
         let id: ConsumerId = (stream.into(), name.into());
         let hidden = self.hosted_here(stream, name).is_some_and(HostedConsumer::is_hidden);
-        if hidden && !self.cluster.config.is_clustered() {
+        let is_assigned = self.known_consumer(stream, name).is_ok();
+        if hidden && !is_assigned && !self.cluster.config.is_clustered() {
             return Ok(vec![Effect::RemoveConsumer(id), self.done()]);
         }
         self.known_consumer(stream, name)?;

@@ -4,7 +4,9 @@
 use std::sync::Arc;
 
 use crate::kernel::{ProcId, Rng, Time};
-use crate::nats::api::{ApiError, ConsumerConfig, PeerRequest, StepdownRequest, StreamConfig};
+use crate::nats::api::{
+    ApiError, ConsumerConfig, PeerRequest, Retention, StepdownRequest, StreamConfig,
+};
 use crate::nats::hash8;
 use crate::server::meta::{Assignment, Desired, MetaCommand, Move, home_of_consumer, replicas_of};
 use crate::server::raft_member::GroupRaft;
@@ -36,7 +38,12 @@ impl Cluster {
         let before = existing.config.num_replicas;
         let is_placed = config.placement.is_some() && config.placement != existing.config.placement;
         let is_scaled = config.num_replicas != before;
-        if !self.config.is_clustered() || !(is_placed || is_scaled) {
+        // With interest retention, all its servers need its consumers. These follow a move, even to the
+        // servers that it has.
+        let is_spread = config.retention != Retention::Limits
+            && config.retention != existing.config.retention
+            && existing.consumers.values().any(|known| known.peers.len() < existing.peers.len());
+        if !self.config.is_clustered() || !(is_placed || is_scaled || is_spread) {
             return Ok(None);
         }
         if is_placed && is_scaled {
@@ -52,7 +59,7 @@ impl Cluster {
                 return Err(ApiError::STREAM_RECONFIGURATION);
             }
             let peers = self.choose_servers(config, asker, &existing.peers)?;
-            return Ok((peers != existing.peers).then(|| begin(rng, peers)));
+            return Ok((is_spread || peers != existing.peers).then(|| begin(rng, peers)));
         }
         let replicas = usize::try_from(config.num_replicas).unwrap_or(1);
         let to = existing.desired.as_ref().map_or(&existing.peers, |to| &to.peers);

@@ -229,7 +229,7 @@ impl MetaState {
                 known.config = Arc::clone(config);
                 if let Some(to) = moved {
                     self.begin_move(name, None, to);
-                    self.limit_replicas_of_consumers(name);
+                    self.fit_replicas_of_consumers(name);
                 }
                 true
             }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::kernel::{ProcId, Time};
+use crate::nats::api::Retention;
 
 use super::MetaState;
 
@@ -166,12 +167,15 @@ impl MetaState {
         true
     }
 
-    /// Reduces the replicas of a stream's consumers to those of the stream.
-    pub(crate) fn limit_replicas_of_consumers(&mut self, stream: &str) {
+    /// Fits the number of replicas that a stream's consumers ask for to that of the stream: it is no higher,
+    /// and the same where acknowledgements remove messages.
+    pub(crate) fn fit_replicas_of_consumers(&mut self, stream: &str) {
         let Some(known) = Arc::make_mut(&mut self.streams).get_mut(stream) else { return };
         let most = known.config.num_replicas;
+        let least = if known.config.retention == Retention::Limits { 1 } else { most };
         for consumer in Arc::make_mut(&mut known.consumers).values_mut() {
-            if consumer.config.num_replicas > most {
+            let wanted = consumer.config.num_replicas;
+            if wanted != 0 && !(least..=most).contains(&wanted) {
                 Arc::make_mut(&mut consumer.config).num_replicas = most;
             }
         }

@@ -1,5 +1,5 @@
 """Fields and headers where they make little sense, or beside others. Random histories found these."""
-from goldenlib.dsl import HUB_EDGE, case, sec
+from goldenlib.dsl import CLUSTER3, HUB_EDGE, at_rest, case, sec
 
 YEARLY = {"Nats-Schedule": "@yearly", "Nats-Schedule-Target": "s.z"}
 
@@ -52,6 +52,9 @@ def _(c):
     c.stream("N", ["n"], allow_atomic=True, allow_msg_counter=True)
     c.req("n", headers=batch(1, **{"Nats-Batch-Commit": "1", "Nats-Incr": "+2"}))
     c.consumer("S", "D", durable=False, direct=True, deliver_subject="d", mask={"headers.Nats-Stream-Identity": {"$str": True}})
+    for _ in range(2):
+        c.api("CONSUMER.DELETE.S.D")
+    c.api("CONSUMER.DURABLE.CREATE.S.E", {"stream_name": "S", "config": {"durable_name": "E", "name": "OTHER"}})
 
 
 @case("odd-stream-fields", "streams", "stream")
@@ -129,3 +132,21 @@ def _(c):
     c.consumer("Q", "A", ack_policy="explicit", filter_subject="q.a")
     c.consumer("Q", "B", ack_policy="explicit", filter_subject="q.b")
     c.consumer("Q", "C", ack_policy="explicit", sourcing=True, mask={"headers.Nats-Stream-Identity": {"$str": True}})
+
+
+@case("cluster-consumers-follow-retention", "cluster", "cluster", topo=CLUSTER3)
+def _(c):
+    """With interest retention, a consumer of one replica gets as many as its stream: when that is scaled up, and when it
+    gets that retention."""
+    def has_three(info):
+        return len(info.get("cluster", {}).get("replicas", [])) == 2 and at_rest(info)
+
+    c.connect()
+    for name, before in (("S", dict(retention="interest")), ("T", dict(num_replicas=3))):
+        c.stream(name, **before)
+        c.look(name)
+        c.consumer(name, "C", ack_policy="explicit", num_replicas=1)
+        c.api("STREAM.UPDATE." + name, dict(name=name, retention="interest", num_replicas=3),
+              mask={"json.cluster": {"$any": True}, "json.state": {"$any": True}, "json.config.retention": {"$str": True}})
+        c.poll_api("CONSUMER.INFO.%s.C" % name, until={"json": has_three}, within=60000)
+    c.consumer("S", "D", durable=False, direct=True, deliver_subject="d", num_replicas=3)

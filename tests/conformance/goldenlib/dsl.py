@@ -224,6 +224,10 @@ class Builder:
         return self.pub("${%s}" % ref, kind, conn=conn)
 
 
+def is_gone(replica):
+    return replica.get("offline") or replica["active"] > 15 * sec
+
+
 def at_rest(info):
     """Whether a stream or consumer is absent, or has a leader, the replicas that it is to have and all that it copies."""
     if "error" in info:
@@ -231,7 +235,7 @@ def at_rest(info):
     cluster = info.get("cluster", {"leader": "alone"})
     origins = info.get("sources", []) + [info[key] for key in ("mirror",) if key in info]
     return ("leader" in cluster and "desired" not in cluster
-            and all(replica["current"] or replica.get("offline") for replica in cluster.get("replicas", []))
+            and all(replica["current"] or is_gone(replica) for replica in cluster.get("replicas", []))
             and all(not origin["lag"] and 0 <= origin["active"] < 1500 * ms for origin in origins))
 
 

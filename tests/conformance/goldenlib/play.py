@@ -52,7 +52,7 @@ class Player(Recorder):
             # what comes first there: that a message had to go for a new one, or that the new one is delivered
             out["ack_floor"]["stream_seq"] = {"$int": [0, v["delivered"]["stream_seq"]]}
         if not self.alone and self.changes and key in ("delivered", "ack_floor") and not v["consumer_seq"]:
-            out["stream_seq"] = {"$int": True}  # it begins anew if it moves before its first delivery (known.json)
+            out["stream_seq"] = {"$int": True}  # a new leader may find another start (known.json)
         if key == "state" and isinstance(v, dict) and str(v.get("last_ts")).startswith("1754-"):
             out["last_ts"] = {"$any": True}  # there was none yet (known.json)
         if key == "state" and isinstance(v, dict) and v.get("last_seq") == 0:

@@ -133,7 +133,8 @@ class Settings(Moves):
 
     def request(self):
         """Headers on a request to the API."""
-        path = self.r.choice(("STREAM.INFO.S", "STREAM.NAMES", "CONSUMER.INFO.S.C", "STREAM.DELETE.X"))
+        # a cluster looks for the consumer before it reads the API level (docs/simplified.md)
+        path = self.r.choice(("STREAM.INFO.S", "STREAM.NAMES", "STREAM.DELETE.X") + ("CONSUMER.INFO.S.C",) * (not self.three))
         headers = self.draw(HEADERS, 2, 0.3, without=("Nats-Trace-Only",))
         headers.update(self.some({"Nats-Required-Api-Level": sum(HEADERS["Nats-Required-Api-Level"], [])}, 0.5))
         return [self.calm(), call("settle"), call("api", path, headers=headers)]
