@@ -195,6 +195,11 @@ impl Connection {
         from: ConnId,
         info: &ServerInfo,
     ) -> bool {
+        for server in &info.servers {
+            if !self.config.servers.contains(server) {
+                self.learn(*server, &info.servers);
+            }
+        }
         let Status::Connecting { conn, server, timeout } = self.status else { return false };
         if conn != from {
             return false;
@@ -208,6 +213,18 @@ impl Connection {
         let options = ConnectOptions::client(&self.config.name);
         self.send(cx, ClientOp::Connect(Box::new(options)));
         true
+    }
+
+    /// Adds a new server of a cluster behind those that it knows there, so before those of its fallbacks.
+    fn learn(&mut self, new: ProcId, cluster: &[ProcId]) {
+        let servers = &mut Arc::make_mut(&mut self.config).servers;
+        self.next_server %= servers.len().max(1);
+        let at = servers
+            .iter()
+            .rposition(|known| cluster.contains(known))
+            .map_or(servers.len(), |last| last + 1);
+        servers.insert(at, new);
+        self.next_server += usize::from(at < self.next_server);
     }
 
     /// Continues on a new connection, which has no subscriptions yet. Answers to requests sent over the lost

@@ -7,8 +7,8 @@
 //! * `scripts`: one script per command; a script runs again for each printing.
 //! * `session`: the [`Session`] that a page or a lesson drives.
 //!
-//! Lines that begin with `fault`, `link` or `topology` are this console's own: they do what can also be
-//! clicked on the page ([`Change`]), or show the topology.
+//! Lines that begin with `fault`, `link`, `region` or `topology` are this console's own: they do what can
+//! also be clicked on the page ([`Change`]), or show the topology.
 //!
 //! Facts about the real CLI (commands, flags, layout of its output) are those of natscli 0.3.
 
@@ -22,6 +22,7 @@ mod entry;
 mod facts;
 pub mod form;
 mod format;
+mod growth;
 mod history;
 mod line;
 mod move_app;
@@ -52,6 +53,7 @@ pub use facts::{
     ConnectionFacts, ConsumerFacts, Facts, MetaFacts, MetaPeerFacts, ServerFacts, StreamFacts,
 };
 pub use form::Form;
+pub use growth::consequences;
 pub use history::LineHistory;
 pub use line::{Line, LineKind};
 pub use move_app::MoveApp;

@@ -6,14 +6,11 @@ use crate::world::{ClientSpec, Role, World};
 
 use super::world_facts;
 
-/// The beginning of the name of a region's console; the region's name follows.
-const PREFIX: &str = "cli-";
-
 /// Returns the console that a name such as `cli-eu-west` stands for, if the world does not have it yet.
 pub(super) fn missing_console(world: &World, name: &str) -> Option<ClientSpec> {
-    let region = name.strip_prefix(PREFIX)?;
+    let region = name.strip_prefix(ClientSpec::CONSOLE_PREFIX)?;
     let is_missing = world.process(name).is_none() && world.cluster_index(region).is_some();
-    is_missing.then(|| ClientSpec::new(name, region, Role::Console))
+    is_missing.then(|| ClientSpec::console_of(region))
 }
 
 /// Returns the name of the console for the commands about a cluster: `current` if that will do. It may be one
@@ -39,7 +36,7 @@ pub(crate) fn console_for(world: &World, cluster: usize, current: &str) -> Strin
     };
     // A new console is of no use in a dark region.
     let found = there.find(|name| is_usable(name) || !is_running(world, at));
-    found.map_or_else(|| format!("{PREFIX}{}", region.name), str::to_owned)
+    found.map_or_else(|| ClientSpec::console_of(&region.name).name, str::to_owned)
 }
 
 /// Returns whether a cluster has a running server.

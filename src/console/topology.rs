@@ -1,13 +1,14 @@
-//! `fault`, `link`, `app` and `topology`: the commands that the real CLI lacks. They change the world directly, or
-//! show its topology; no client sends anything.
+//! `fault`, `link`, `app`, `region` and `topology`: the commands that the real CLI lacks. They change the
+//! world directly, or show its topology; no client sends anything.
 
 use crate::kernel::{Link, LinkSpec, ProcId, ProcState, Ratio};
 use crate::nats::time::go_duration;
-use crate::world::{Input, LeafLayout, Topology, World};
+use crate::world::{Growth, Input, World};
 
 use super::change::Change;
 use super::echo::echo;
 use super::format::ibytes;
+use super::growth;
 use super::line::Line;
 use super::scripts::{Invocation, Verb};
 use super::table::Table;
@@ -20,13 +21,11 @@ pub(super) struct CommandResult {
     pub(super) fine: bool,
     /// The inputs for the world.
     pub(super) inputs: Vec<Input>,
-    /// The topology of a new world that is to replace this one.
-    pub(super) begins: Option<Topology>,
 }
 
 impl CommandResult {
     fn fine(lines: Vec<Line>) -> Self {
-        Self { lines, fine: true, inputs: Vec::new(), begins: None }
+        Self { lines, fine: true, inputs: Vec::new() }
     }
     fn wrong(why: impl std::fmt::Display) -> Self {
         Self { fine: false, ..Self::fine(vec![Line::error(why)]) }
@@ -41,8 +40,6 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
             let text = serde_json::to_string_pretty(world.topology()).unwrap_or_default();
             return shown(text.lines().map(Line::plain).collect());
         }
-        (Verb::Topology, Some("hub")) => return Some(begin(LeafLayout::Hub, line.arg(1))),
-        (Verb::Topology, Some("chain")) => return Some(begin(LeafLayout::Chain, line.arg(1))),
         (Verb::Topology, _) => return shown(topology(world)),
         (Verb::FaultLs, _) => return shown(faults(world)),
         (Verb::Link, Some("ls")) => {
@@ -52,6 +49,12 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
             };
         }
         _ => {}
+    }
+    if let Some(growth) = growth::read(line, world) {
+        return Some(
+            growth
+                .map_or_else(CommandResult::wrong, |growth| grow(growth, line.on("force"), world)),
+        );
     }
     let change = Change::read(line)?;
     Some(match change.and_then(|change| Ok((change.inputs(world)?, change))) {
@@ -63,21 +66,14 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
     })
 }
 
-/// Starts a new world with this many servers in each cluster.
-fn begin(shape: LeafLayout, servers: Option<&str>) -> CommandResult {
-    let sizes = servers.unwrap_or_default().split(',').map(|size| size.trim().parse::<usize>());
-    let Ok(sizes) = sizes.collect::<Result<Vec<_>, _>>() else {
-        return CommandResult::wrong(
-            "give the number of servers in each cluster, such as 'topology hub 3,1,1'",
-        );
-    };
-    let topology = match Topology::with_layout(shape, &sizes) {
-        Ok(topology) => topology,
-        Err(why) => return CommandResult::wrong(why),
-    };
-    let names: Vec<&str> = topology.clusters.iter().map(|cluster| &*cluster.name).collect();
-    let lines = vec![Line::hint(format!("Starting new clusters: {}.", names.join(", ")))];
-    CommandResult { begins: Some(topology), ..CommandResult::fine(lines) }
+/// Grows the world, and says what follows from that. A loss of data must be confirmed.
+fn grow(growth: Growth, is_confirmed: bool, world: &World) -> CommandResult {
+    let all = world.consequences(&growth);
+    if let Some(loss) = all.iter().find(|one| one.loses_data && !is_confirmed) {
+        return CommandResult::wrong(format!("{} To do it anyway, add --force.", loss.text));
+    }
+    let lines = all.into_iter().map(|one| Line::hint(one.text)).collect();
+    CommandResult { inputs: vec![Input::Grow(growth)], ..CommandResult::fine(lines) }
 }
 
 /// Returns the effects of a change that the line itself does not name.

@@ -27,6 +27,10 @@ pub struct ServerConfig {
     pub gateways: Vec<GatewayRemote>,
     /// The tags of those servers of the cluster and super-cluster that have any.
     pub tags: BTreeMap<ProcId, Vec<String>>,
+    /// True if it listens for leaves.
+    pub accepts_leafs: bool,
+    /// The servers that an operator has removed for good, with their clusters.
+    pub retired: BTreeMap<ProcId, Arc<str>>,
     /// The settings of its configuration file.
     pub settings: ServerSettings,
 }
@@ -79,7 +83,8 @@ impl ServerConfig {
 
     /// Returns the cluster of a server of its JetStream.
     pub(crate) fn cluster_of(&self, server: ProcId) -> &Arc<str> {
-        self.remote_of(server).map_or(&self.cluster, |remote| &remote.cluster)
+        let remote = self.remote_of(server).map(|remote| &remote.cluster);
+        remote.or_else(|| self.retired.get(&server)).unwrap_or(&self.cluster)
     }
 
     /// Returns the servers of a cluster of its JetStream; none for other names.
@@ -130,6 +135,8 @@ impl ServerConfig {
             leafs: Vec::new(),
             gateways: Vec::new(),
             tags: BTreeMap::new(),
+            accepts_leafs: true,
+            retired: BTreeMap::new(),
             settings: ServerSettings::default(),
         }
     }

@@ -25,6 +25,7 @@ mod meta;
 mod note;
 mod raft_groups;
 mod raft_member;
+mod reload;
 mod replicas;
 mod router;
 mod settings;
@@ -47,6 +48,7 @@ use disk::Disk;
 use front::Front;
 use hosted::Streams;
 use lame_duck::Draining;
+use reload::Pending;
 use router::Target;
 
 pub use config::{GatewayRemote, LeafRemote, ServerConfig};
@@ -83,6 +85,7 @@ pub struct Server {
     is_recovering_meta: bool,
     /// True if the server has run before.
     booted: bool,
+    pending: Pending,
     disk: Disk,
     front: Front,
     draining: Draining,
@@ -106,6 +109,7 @@ impl Server {
             deliveries: DeliveryQueue::default(),
             is_recovering_meta: false,
             booted: false,
+            pending: Pending::default(),
             disk: Disk::default(),
             front: Front::default(),
             draining: Draining::default(),
@@ -115,6 +119,7 @@ impl Server {
     /// Handles the start of the process.
     pub fn start(&mut self, cx: &mut Context<'_>) {
         let again = std::mem::replace(&mut self.booted, true);
+        self.read_config(cx);
         self.cluster.started = cx.now();
         self.disk.start(cx, self.cluster.config.sync_interval());
         let config = Arc::clone(&self.cluster.config);
@@ -186,6 +191,7 @@ impl Server {
             }
             ServerStimulus::Frame { frame: Frame::Server(_), .. } => {}
             ServerStimulus::Timer(timer) => self.timer(cx, timer),
+            ServerStimulus::Reload { restart_in } => self.reload(cx, restart_in),
             ServerStimulus::Stop => self.stop(cx),
             ServerStimulus::LameDuck => self.enter_lame_duck_mode(cx),
             ServerStimulus::Condition(what) => self.set_condition(cx, &what),
@@ -235,10 +241,8 @@ impl Server {
             Timer::Leave => self.leave(cx),
             Timer::StopJetStream => self.stop_jetstream(cx),
             Timer::CloseClient => self.close_next_client(cx),
-            Timer::Exit => {
-                self.streams.sync();
-                cx.exit();
-            }
+            Timer::Exit => self.exit(cx),
+            Timer::Restart => self.restart(cx),
         }
     }
 }

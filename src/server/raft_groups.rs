@@ -29,10 +29,12 @@ impl Server {
             peers.sort();
             if self.cluster.meta.is_some() {
                 self.with_group(cx, &META.into(), GroupCall::Restart { on_disk: true });
+                self.update_meta_contacts(cx);
             } else {
                 // The first server of the list starts the cluster.
-                let preferred = config.me == peers[0];
-                let mut member = Member::of(cx, config.me, META, &peers, false, preferred);
+                let (preferred, joins) = (config.me == peers[0], self.pending.joins);
+                let mut member =
+                    Member::of(cx, config.me, META, &peers, joins, preferred && !joins);
                 member.arm(cx, &META.into());
                 self.cluster.meta = Some(member);
             }
@@ -46,6 +48,25 @@ impl Server {
         }
         if !self.cluster.router.has_left && !self.is_lame_duck() {
             self.with_group(cx, group, GroupCall::Tick);
+            if **group == *META {
+                self.follow_servers(cx);
+            }
+        }
+    }
+
+    /// Adapts the meta group and the streams to the servers that have come or gone, if this is the meta
+    /// leader and nothing that it has proposed is open.
+    fn follow_servers(&mut self, cx: &mut Context<'_>) {
+        let is_idle =
+            self.cluster.meta_raft().is_some_and(|raft| raft.applied() == raft.last_index());
+        if !self.cluster.leads_meta() || !is_idle {
+            return;
+        }
+        if let Some(members) = self.cluster.next_meta_members(cx.now()) {
+            self.with_group(cx, &META.into(), GroupCall::ChangePeers(members));
+        }
+        for command in self.cluster.repairs(cx.now(), cx.rng()) {
+            self.propose_meta(cx, command);
         }
     }
 

@@ -1,6 +1,6 @@
 //! Events for a server: the kernel's stimuli in its own terms.
 
-use crate::kernel::{ConnId, Port, ProcId, Process, Stimulus};
+use crate::kernel::{ConnId, Port, ProcId, Process, Span, Stimulus};
 
 use super::{Condition, Frame, Timer};
 
@@ -34,6 +34,11 @@ pub enum ServerStimulus {
     },
     /// A timer fired.
     Timer(Timer),
+    /// The server is to read its configuration file.
+    Reload {
+        /// The time after which it restarts, if it must for a part of the file.
+        restart_in: Option<Span>,
+    },
     /// The server is to shut down in an orderly way.
     Stop,
     /// The server is to enter lame duck mode.

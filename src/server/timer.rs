@@ -63,6 +63,8 @@ pub enum Timer {
     StopJetStream,
     /// The moment at which it closes its next client.
     CloseClient,
+    /// The server's turn to restart for its new configuration.
+    Restart,
 }
 
 /// A deadline with the timer that is set for it.
@@ -112,6 +114,7 @@ impl Fold for Timer {
             | Self::Move
             | Self::ReplyWindow
             | Self::Written
+            | Self::Restart
             | Self::Leave
             | Self::Exit
             | Self::StopJetStream

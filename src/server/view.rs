@@ -10,7 +10,7 @@ use super::answer::Answer;
 use super::{GroupRaft, HostedStream, META, MetaState, Router, Server, ServerConfig};
 
 impl Server {
-    /// Returns the configuration it was started with.
+    /// Returns the configuration it runs with.
     pub fn config(&self) -> &ServerConfig {
         &self.cluster.config
     }

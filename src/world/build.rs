@@ -66,6 +66,8 @@ impl World {
             clusters: Arc::default(),
             short_names: Arc::default(),
             removed: Arc::default(),
+            retired: Arc::default(),
+            next_restarts: Arc::default(),
             record: Some(Box::default()),
         };
         world.sim.idle_until(topology.start);
@@ -152,8 +154,9 @@ impl World {
             let Some(config) = self.server_config(index, server) else { continue };
             let name = Arc::clone(&config.name);
             let full = format!("{}/{name}", config.cluster);
-            let process =
-                self.add(&full, &name, index, Node::Server(Box::new(Server::new(config))));
+            let has_founders = self.peers_of(index).any(|other| (other.0 as usize) < first);
+            let node = if has_founders { Server::joining(config) } else { Server::new(config) };
+            let process = self.add(&full, &name, index, Node::Server(Box::new(node)));
             for earlier in self.processes_of(index).take(server) {
                 self.sim.prepare_link(earlier, process, topology.clusters[index].route);
             }

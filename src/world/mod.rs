@@ -9,7 +9,6 @@ mod build;
 pub mod check;
 mod consumer_view;
 mod input;
-mod leaf_layout;
 mod limits;
 mod node;
 mod ready;
@@ -30,13 +29,12 @@ use crate::kernel::{EventId, Machine, ProcId, ProcState, Sim, Span, Time};
 use crate::server::Server;
 
 pub use consumer_view::{ConsumerReplica, ConsumerView};
-pub use input::{FAULTS, Fault, FaultKind, Input, InputError, faults};
-pub use leaf_layout::LeafLayout;
-pub use node::{Node, NodeInput, NodeTimer, Note};
+pub use input::{Consequence, FAULTS, Fault, FaultKind, Input, InputError, faults};
+pub use node::{Configure, Node, NodeInput, NodeTimer, Note};
 pub use short_names::AmbiguousName;
 pub use sourcing_view::SourcingView;
 pub use topology::{
-    ClientSpec, Cluster, ClusterLink, LinkKind, Role, Setup, Topology, TopologyError,
+    ClientSpec, Cluster, ClusterLink, Growth, LinkKind, Role, Setup, Topology, TopologyError,
 };
 pub use view::{Replica, StreamView};
 
@@ -65,12 +63,16 @@ pub struct World {
     short_names: Arc<Vec<Arc<str>>>,
     /// The clients that were removed, with their specifications.
     removed: Arc<Vec<(ProcId, ClientSpec)>>,
+    /// The servers that were retired.
+    retired: Arc<Vec<ProcId>>,
+    /// For each JetStream whose servers had to restart, the earliest time at which the next one may.
+    next_restarts: Arc<BTreeMap<usize, Time>>,
     /// What its results are computed from; `None` if they are not wanted.
     record: Option<Box<results::Record>>,
 }
 
 impl World {
-    /// Returns the topology, with the clients added since and without those removed.
+    /// Returns the topology as it is now: with all that was added since, and without what was removed.
     pub fn topology(&self) -> &Topology {
         &self.topology
     }
@@ -159,18 +161,20 @@ impl World {
             Node::Server(_) | Node::Client(_) => None,
         }
     }
-    /// Returns all servers.
+    /// Returns all servers that were not retired.
     pub fn servers(&self) -> impl Iterator<Item = (ProcId, ProcState, &Server)> {
-        self.processes().filter_map(|(id, state)| Some((id, state, self.server(id)?)))
+        let all = self.processes().filter(|(id, _)| !self.retired.contains(id));
+        all.filter_map(|(id, state)| Some((id, state, self.server(id)?)))
     }
     /// Returns all simulated applications that were not removed.
     pub fn clients(&self) -> impl Iterator<Item = (ProcId, ProcState, &Client)> {
         let all = self.processes().filter(|(id, _)| !self.is_removed(*id));
         all.filter_map(|(id, state)| Some((id, state, self.client(id)?)))
     }
-    /// Returns whether a process was removed.
+    /// Returns whether a client was removed, or a server retired.
     pub fn is_removed(&self, process: ProcId) -> bool {
-        self.removed.iter().any(|(removed, _)| *removed == process)
+        self.retired.contains(&process)
+            || self.removed.iter().any(|(removed, _)| *removed == process)
     }
     fn processes(&self) -> impl Iterator<Item = (ProcId, ProcState)> {
         self.sim.slots().iter().enumerate().map(|(n, slot)| (ProcId(n as u32), slot.state))

@@ -1,12 +1,16 @@
 //! A process of a world: a server, a client, or a connection from outside.
 
+use std::sync::Arc;
+
 use crate::client::{self, Behaviour, Call, Client, ClientStimulus, Wire};
 use crate::kernel::{
     Context, Digest, Fold, Loss, OneShotFault, Port, ProcId, ProcState, Process, ProcessTypes,
-    Stimulus, Time,
+    Span, Stimulus, Time,
 };
 use crate::nats::protocol::{ClientOp, ServerOp};
-use crate::server::{self, Condition, Frame, Server, ServerStimulus};
+use crate::server::{self, Condition, Frame, Server, ServerConfig, ServerStimulus};
+
+use super::topology::Growth;
 
 /// A process. Boxed, because clients are much smaller than servers.
 #[derive(Debug, Clone)]
@@ -56,6 +60,19 @@ pub enum NodeInput {
     Servers(Vec<ProcId>),
     /// For a server: puts it into lame duck mode.
     LameDuck,
+    /// For a server: replaces its configuration file, which it reloads.
+    Configure(Arc<Configure>),
+}
+
+/// A new configuration file for a server.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Configure {
+    /// The change of the topology that it follows from.
+    pub growth: Growth,
+    /// The file.
+    pub file: Arc<ServerConfig>,
+    /// The time after which the server restarts, if it must for this file.
+    pub restart_in: Option<Span>,
 }
 
 impl From<server::Note> for Note {
@@ -107,6 +124,9 @@ impl Fold for NodeInput {
                 digest.bytes(serde_json::to_string(behaviour).unwrap_or_default().as_bytes());
             }
             Self::Bytes(bytes) => digest.bytes(bytes),
+            Self::Configure(new) => {
+                digest.bytes(serde_json::to_string(&new.growth).unwrap_or_default().as_bytes());
+            }
             Self::Read(n) => digest.word(*n),
             Self::Stop | Self::LameDuck => {}
             Self::Condition(what) => what.fold(digest),
@@ -174,6 +194,9 @@ impl Process for Node {
             (Self::Server(server), Stimulus::Input(NodeInput::Condition(what))) => {
                 server.handle(cx, ServerStimulus::Condition(what));
             }
+            (Self::Server(server), Stimulus::Input(NodeInput::Configure(new))) => {
+                server.handle(cx, ServerStimulus::Reload { restart_in: new.restart_in });
+            }
             (Self::Server(server), stimulus) => {
                 let timer = |timer| match timer {
                     NodeTimer::Server(timer) => Some(timer),
@@ -219,6 +242,9 @@ impl Process for Node {
                 client.set_servers(servers.clone())
             }
             (Self::Server(server), NodeInput::Condition(what)) => server.set_machine(what),
+            (Self::Server(server), NodeInput::Configure(new)) => {
+                server.write_config(Arc::clone(&new.file))
+            }
             _ => {}
         }
     }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::kernel::ProcId;
 use crate::server::{GatewayRemote, LeafRemote, ServerConfig};
 
-use super::{LinkKind, World};
+use super::{ClusterLink, LinkKind, World};
 
 impl World {
     /// Returns the processes of a cluster's servers, in the order of the topology. They need not be numbered
@@ -16,12 +16,23 @@ impl World {
         self.members.get(cluster).cloned().unwrap_or_default().into_iter()
     }
 
+    /// Returns the processes of all servers that share a JetStream with a cluster, its own included.
+    pub(super) fn peers_of(&self, cluster: usize) -> impl Iterator<Item = ProcId> {
+        let jetstream = self.topology.jetstream_of(cluster);
+        let clusters =
+            (0..self.members.len()).filter(move |at| self.topology.jetstream_of(*at) == jetstream);
+        clusters.flat_map(|at| self.processes_of(at))
+    }
+
     /// Returns the configuration of a server according to the topology as it is now. `cluster` is an index
     /// into the topology's clusters, `server` one into that cluster's servers.
     pub(super) fn server_config(&self, cluster: usize, server: usize) -> Option<ServerConfig> {
         let spec = self.topology.clusters.get(cluster)?;
         let members = self.named_servers(cluster);
         let (me, name) = members.get(server)?.clone();
+        let is_from_leaf = |link: &ClusterLink| link.kind == LinkKind::Leaf && link.to == spec.name;
+        let jetstream = self.topology.jetstream_of(cluster);
+        let retired = self.retired.iter().filter(|id| self.jetstream_of(**id) == jetstream);
         Some(ServerConfig {
             settings: spec.settings.get(&*name).cloned().unwrap_or_default(),
             name,
@@ -32,6 +43,8 @@ impl World {
             leafs: self.hubs_of(&spec.name, server),
             gateways: self.gateways_of(&spec.name),
             tags: self.tags_in(cluster),
+            accepts_leafs: self.topology.links.iter().any(is_from_leaf),
+            retired: retired.map(|id| (*id, self.cluster_name(*id).into())).collect(),
         })
     }
 

@@ -3,9 +3,9 @@
 
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
-import { accessibilityFindings, started } from "./support/browser.mjs";
+import { accessibilityFindings } from "./support/browser.mjs";
 import {
-  enter, inspector, openTab, output, publish, rest, select, stageFor, stepUntil, tab, type, undo,
+  add, button, enter, inspector, openTab, output, publish, rest, select, stageFor, stepUntil, tab, undo,
 } from "./support/page.mjs";
 
 const journey = stageFor({ before, after });
@@ -152,10 +152,19 @@ journey("a single cluster shows its Raft traffic, and the switch adds the heartb
   assert.equal(await heartbeats.isChecked(), true);
 }, { reducedMotion: "reduce" });
 
-journey("a line begins a world of many clusters: it works, and its link leads back", async (page) => {
-  await type(page, "topology hub 3,1,5,1,2,1,1,1");
-  await page.waitForURL(/[?]s=/);
-  await started(page);
+journey("a world grows to many clusters, and works", async (page) => {
+  await add(page, "Region");
+  const form = page.getByTestId("form");
+  await form.getByLabel("To", { exact: true }).selectOption("eu-west");
+  await form.getByText("The servers of eu-west restart").waitFor();
+  assert.deepEqual(await accessibilityFindings(page), []);
+  await button(form, "Run").click();
+  await page.locator(".cluster").nth(2).waitFor();
+  await rest(page);
+  for (const name of ["us-west", "eu-north", "ap-east", "af-south", "sa-east"]) {
+    await enter(page, `region add ${name} --servers 1`);
+    await rest(page);
+  }
   await page.locator(".cluster").nth(7).waitFor();
   assert.equal(await page.locator(".link.leaf, .link.joined").count() > 0, true);
   await enter(page, "nats stream add EVENTS --subjects events.> --defaults");

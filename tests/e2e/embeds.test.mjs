@@ -344,8 +344,6 @@ inCourse("a sandboxed frame works, and shows the links that it cannot follow",
     await button(await openTab(frame, "Results"), /^Download CSV/).click();
     await dialog.getByText("blocks downloads").waitFor();
     await button(dialog, "Close").click();
-    await enter(frame, "topology hub 1,1");
-    await frame.getByText("This frame stays with its clusters").first().waitFor();
   }, { expected: /allow-popups|allow-downloads/ });
 
 // On the same origin, because Chromium by itself stops the animation frames of other origins.

@@ -17,6 +17,7 @@ mod consumers;
 mod damaged_disk;
 mod fuzz;
 mod gateways;
+mod growth;
 mod injected_faults;
 mod lame_duck;
 mod leaf_links;

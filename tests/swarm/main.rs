@@ -20,6 +20,7 @@ mod cluster;
 mod fault_counts;
 mod faults;
 mod gateways;
+mod growth;
 mod linearizable;
 mod mirrors;
 mod plan;

@@ -1,11 +1,10 @@
-//! The menu *Add*: streams, buckets and object stores through their forms, applications with a click.
+//! The menu *Add*: streams, buckets, stores and regions through their forms, applications with a click.
 
 use leptos::prelude::*;
 
 use crate::view::actions::add_menu::{AddEntry, Adds, GROUPS, cluster_action};
 use crate::view::{Entity, PlayerCommand};
 
-use crate::app::browser::url_options::UrlOptions;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::overlays::Overlays;
 use crate::app::widgets::icon::Icon;
@@ -16,7 +15,7 @@ use crate::app::widgets::popover::Popover;
 pub(crate) fn AddMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let overlays = expect_context::<Overlays>();
-    let embed = UrlOptions::read().embed;
+    let regions = Memo::new(move |_| player.model.read().stage.clusters.len());
     let done = Trigger::new();
     let add = move |adds: Adds| {
         done.notify();
@@ -44,7 +43,10 @@ pub(crate) fn AddMenu() -> impl IntoView {
         view! {
             <div role="group" aria-label=title>
                 <p class="kick" aria-hidden="true">{title}</p>
-                {entries.iter().filter(|entry| !(embed && entry.leaves_scene())).map(item).collect_view()}
+                {move || {
+                    let regions = regions.get();
+                    entries.iter().filter(|entry| entry.fits(regions)).map(item).collect_view()
+                }}
             </div>
         }
     };

@@ -8,6 +8,7 @@ use leptos::tachys::dom::event_target_value;
 
 use crate::console::form::{Control, Field, step};
 use crate::console::{Form, LineKind, Output, State};
+use crate::world::Consequence;
 
 use super::command_link::with_command_links;
 use crate::app::browser::dom::query;
@@ -194,12 +195,14 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
                         }
                     })}
             </div>
+            {consequences(player, form_state)}
             {move || form_state.server_error(player, None)}
             <div class="form__foot">
                 <code aria-label="Command">{move || words(&form_state.command_line())}</code>
                 <button
                     type="submit"
                     class="btn pri"
+                    aria-describedby="form-consequences"
                     aria-disabled=move || waits().to_string()
                     on:click=submit
                 >
@@ -207,6 +210,20 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
                 </button>
             </div>
         </form>
+    }
+}
+
+/// Returns what the form's line would do besides what it says, to be read before it is run.
+fn consequences(player: PlayerHandle, form_state: FormState) -> impl IntoView {
+    let all = Memo::new(move |_| {
+        player.console_version.track();
+        player.consequences(&form_state.command_line())
+    });
+    let paragraph = |one: Consequence| view! { <p class:loss=one.loses_data>{one.text}</p> };
+    view! {
+        <div id="form-consequences" class="form__consequences" role="status" data-testid="form-consequences">
+            {move || all.get().into_iter().map(paragraph).collect_view()}
+        </div>
     }
 }
 

@@ -44,11 +44,13 @@ impl Overlays {
         player.apply_input(input);
     }
 
-    /// Does what a thing offers: at once, or once its form is filled in.
+    /// Does what a thing offers: at once, or once its form is filled in and its consequences are read.
     pub(crate) fn start_action(self, player: PlayerHandle, action: MenuAction, entity: &Entity) {
         self.close_menu();
         match player.form(action, entity) {
-            Some(form) if form.is_shown() => self.form.set(Some(form)),
+            Some(form) if form.is_shown() || !player.consequences(&form.line()).is_empty() => {
+                self.form.set(Some(form));
+            }
             Some(form) => player.run_line(&form.line()),
             None => {}
         }

@@ -27,8 +27,9 @@ pub(crate) async fn run_line(bridge: &Rc<Bridge>, line: &str) -> Result<String> 
     // At the console sits 'cli'; whoever else types is an application.
     let mut session = Session::new("cli");
     let inputs = session.enter(line, bridge.engine.borrow().world());
-    if session.take_new_topology().is_some() {
-        bail!("the bridge keeps the world that it has");
+    // Its ports are those of the servers that it started with.
+    if inputs.iter().any(|input| matches!(input, Input::Grow(_))) {
+        bail!("the bridge keeps the topology that it has");
     }
     inputs.iter().try_for_each(|input| bridge.apply_input(input))?;
     let began = Instant::now();

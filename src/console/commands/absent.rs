@@ -48,8 +48,6 @@ pub(crate) const ABSENT: &[(&str, &[(&str, &str)])] = &[
         &[
             ("account", NO_SYSTEM),
             ("check", "use 'nats stream info' and 'nats server ls'"),
-            ("cluster", "kill or pause the meta leader on the page"),
-            ("raft", "kill or pause the meta leader on the page"),
             ("config", NO_SYSTEM),
             ("generate", ""),
             ("graph", NO_SYSTEM),
@@ -61,6 +59,7 @@ pub(crate) const ABSENT: &[(&str, &[(&str, &str)])] = &[
             ("watch", NO_SYSTEM),
         ],
     ),
+    ("server cluster", &[("step-down", "kill or pause the meta leader on the page")]),
     (
         "server report",
         &[

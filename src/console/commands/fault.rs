@@ -201,22 +201,11 @@ pub(super) const UNTIL: Command = Command {
 pub(super) const TOPOLOGY: Command = Command {
     aliases: &["topo"],
     verb: Verb::Topology,
-    args: &[
-        Arg::new(
-            "what",
-            Kind::OneOf(&["ls", "show", "hub", "chain"]),
-            "ls: tables; show: JSON; hub or chain: leave this world for one with new clusters",
-        ),
-        Arg::new("servers", Kind::Text, "Servers in each new cluster: 3,1,1 makes three clusters"),
-    ],
+    args: &[Arg::new("what", Kind::OneOf(&["ls", "show"]), "ls: tables; show: JSON")],
     own: true,
     ..Command::new(
         "topology",
-        "Show the clusters, servers, apps and links, or start new ones",
-        &[
-            "'topology hub 3,1,1': three clusters. The second and third are leaves of the first.",
-            "'topology chain 3,1,1': each is a leaf of the one before. 1 to 8 clusters of 1 to 5 servers,",
-            "each with its own JetStream domain. To return, use your browser's Back button.",
-        ],
+        "Show the clusters, servers, apps and links",
+        &["To add more, see 'help region'."],
     )
 };

@@ -13,10 +13,12 @@ mod core;
 mod fault;
 mod kv;
 mod object;
+mod region;
 mod server;
 mod stream;
 
 pub(crate) use absent::{ABSENT_FLAGS, find_absent};
+pub use region::LEAF_OR_GATEWAY;
 
 use super::scripts::{Script, Verb};
 
@@ -167,6 +169,7 @@ pub static NATS: Command = Command {
         fault::FAULT,
         fault::LINK,
         fault::TOPOLOGY,
+        region::REGION,
         fault::UNTIL,
         app::APP,
         app::ANSWER,

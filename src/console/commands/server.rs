@@ -1,10 +1,11 @@
 //! The commands about servers.
 
+use super::region::FORCE;
 use super::{Arg, Command, Flag, Kind, Verb};
 
 pub(super) const SERVER: Command = Command {
     aliases: &["srv", "sys", "system"],
-    subs: &[LS, INFO, REPORT],
+    subs: &[LS, INFO, REPORT, CLUSTER],
     ..Command::new(
         "server",
         "Show the servers",
@@ -30,6 +31,24 @@ const INFO: Command = Command {
     verb: Verb::ServerInfo,
     args: &[Arg::required("server", Kind::Server, "The server's name")],
     ..Command::new("info", "Show one server", &[])
+};
+
+const CLUSTER: Command = Command {
+    aliases: &["r", "raft"],
+    subs: &[PEER_REMOVE],
+    ..Command::new("cluster", "Manage the meta group", &[])
+};
+
+const PEER_REMOVE: Command = Command {
+    aliases: &["rm", "pr"],
+    verb: Verb::Retire,
+    args: &[Arg::required("server", Kind::Member(&[]), "The server")],
+    flags: &[&[FORCE]],
+    ..Command::new(
+        "peer-remove",
+        "Retire a dead server: other servers take over its replicas",
+        &["It takes a meta leader. The real command also removes a server that runs."],
+    )
 };
 
 const REPORT: Command = Command {

@@ -3,7 +3,7 @@
 use crate::client::Behaviour;
 use crate::nats::time::go_duration;
 use crate::world::faults::ValueKind;
-use crate::world::{ClientSpec, Fault, Input};
+use crate::world::{ClientSpec, ClusterLink, Fault, Growth, Input, LinkKind};
 
 use super::line_builder::LineBuilder;
 
@@ -27,6 +27,7 @@ pub(super) fn fault(input: &Input) -> Option<String> {
             return Some(words.0);
         }
         Input::AddClient(spec) => return added(spec),
+        Input::Grow(growth) => return Some(grown(growth)),
         _ => return None,
     };
     let mut words = LineBuilder(line.to_owned());
@@ -62,6 +63,42 @@ fn added(spec: &ClientSpec) -> Option<String> {
         }
     }
     Some(words.0)
+}
+
+/// Returns the line that grows a world.
+fn grown(growth: &Growth) -> String {
+    let link = |words: &mut LineBuilder, link: &ClusterLink| {
+        words.add("--link").add(if link.kind == LinkKind::Gateway { "gateway" } else { "leaf" });
+        words.add("--latency").add(&go_duration(link.link.latency.as_nanos()));
+    };
+    let mut words = LineBuilder("region".to_owned());
+    match growth {
+        Growth::AddRegion { name, servers, link: first } => {
+            words.add("add").add(name).add("--force").add("--servers").add(&servers.to_string());
+            match first {
+                Some(first) => link(words.add("--to").add(&first.to), first),
+                None => {
+                    words.add("--link").add("none");
+                }
+            }
+        }
+        Growth::AddServer { cluster } => {
+            words.add("add-server").add(cluster).add("--force");
+        }
+        Growth::AddLink { link: new } => link(words.add("link").add(&new.from).add(&new.to), new),
+        Growth::Deny { a, b, subjects } => {
+            let subjects = subjects.join(",");
+            words
+                .add("deny")
+                .add(a)
+                .add(b)
+                .flag("", Some(&*subjects).filter(|all| !all.is_empty()));
+        }
+        Growth::Retire { server } => {
+            return format!("nats server cluster peer-remove {server} --force");
+        }
+    }
+    words.0
 }
 
 /// Returns the line that injects a fault.

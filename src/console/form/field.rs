@@ -175,6 +175,7 @@ impl Field {
             _ if self.is_choice => Control::Choice,
             Kind::Switch | Kind::Toggle => Control::Switch,
             Kind::OneOf(_) => Control::Choice,
+            Kind::Cluster if !self.options.is_empty() => Control::Choice,
             // An argument may name something new.
             Kind::Stream
             | Kind::Bucket

@@ -57,6 +57,16 @@ pub enum Verb {
     Link,
     /// `topology`
     Topology,
+    /// `region add`
+    AddRegion,
+    /// `region add-server`
+    AddServer,
+    /// `region link`
+    AddLink,
+    /// `region deny`
+    Deny,
+    /// `nats server cluster peer-remove`
+    Retire,
     /// `app add`
     AddApp,
     /// `app set`

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use crate::client::object::{Download, File, ObjectResult};
 use crate::client::{Call, OpId, Outcome};
 use crate::kernel::{Rng, Span};
-use crate::world::{ClientSpec, Input, Role, Topology, World};
+use crate::world::{ClientSpec, Input, Role, World};
 
 mod progress;
 
@@ -41,7 +41,6 @@ pub struct Session {
     client: String,
     entries: Vec<Entry>,
     files: Vec<Arc<File>>,
-    beginning: Option<Topology>,
     awaited: Option<String>,
 }
 
@@ -57,18 +56,7 @@ pub struct Submission {
 impl Session {
     /// Creates a console for a client of this name, which runs all lines that do not name another one.
     pub fn new(client: &str) -> Self {
-        Self {
-            client: client.to_owned(),
-            entries: Vec::new(),
-            files: Vec::new(),
-            beginning: None,
-            awaited: None,
-        }
-    }
-
-    /// Takes the topology of the new world that a line has asked for, if any. The caller replaces the world.
-    pub fn take_new_topology(&mut self) -> Option<Topology> {
-        self.beginning.take()
+        Self { client: client.to_owned(), entries: Vec::new(), files: Vec::new(), awaited: None }
     }
 
     /// Takes the condition that a line waits for, if any. The caller knows the language of conditions, and
@@ -145,7 +133,6 @@ impl Session {
             }
             Parsed::Run(mut invocation) => {
                 if let Some(done) = topology::run(&invocation, world) {
-                    self.beginning = done.begins;
                     let what = match done.inputs.as_slice() {
                         [] => fixed(done.lines, done.fine),
                         _ => applied(done.lines),

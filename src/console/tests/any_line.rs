@@ -174,7 +174,6 @@ fn any_number_can_be_typed() {
             for input in session.interrupt(world) {
                 world.try_apply_input(&input).expect("an interruption");
             }
-            session.take_new_topology().map(World::new)
         });
         if std::panic::catch_unwind(typed).is_err() {
             wrong.push(line);
@@ -186,8 +185,8 @@ fn any_number_can_be_typed() {
 #[test]
 fn a_cluster_has_as_many_servers_as_can_be_shown() {
     let mut console = TestConsole::new();
-    for servers in ["9223372036854775807", "6", "0", "3,4294967296"] {
-        let (printed, state) = console.types(&format!("topology hub {servers}"));
+    for servers in ["9223372036854775807", "6", "0", "4294967296"] {
+        let (printed, state) = console.types(&format!("region add eu --servers {servers}"));
         assert_eq!(state, State::Failed);
         assert!(printed.contains("servers; it can have 1 to 5"), "{printed}");
     }

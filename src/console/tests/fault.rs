@@ -194,39 +194,6 @@ fn the_world_is_listed_and_given_as_json() {
 }
 
 #[test]
-fn a_line_begins_a_world_of_any_shape() {
-    let mut console = TestConsole::new();
-    let shape = |topology: &Topology| {
-        let sizes: Vec<usize> = topology.clusters.iter().map(|c| c.servers.len()).collect();
-        let links = topology.links.iter().map(|link| format!("{}>{}", link.from, link.to));
-        (sizes, links.collect::<Vec<_>>().join(" "))
-    };
-    for (line, sizes, links) in [
-        ("topology hub 3,1,5", vec![3, 1, 5], "eu-west>us-east ap-south>us-east"),
-        ("topology chain 1,2,1", vec![1, 2, 1], "eu-west>us-east ap-south>eu-west"),
-        ("topology hub 4", vec![4], ""),
-        ("topology chain 5,5,5,5,5,5,5,5", vec![5; 8], ""),
-    ] {
-        assert!(console.done(line).starts_with("Starting new clusters: us-east"), "{line}");
-        let begun = console.session.take_new_topology().unwrap();
-        let (had, joined) = shape(&begun);
-        assert_eq!(had, sizes, "{line}");
-        assert!(links.is_empty() || joined == links, "{line}: {joined}");
-        assert!(World::new(begun).is_ok(), "{line}");
-    }
-    for (line, why) in [
-        ("topology hub", "give the number of servers in each cluster"),
-        ("topology hub 3,x", "give the number of servers in each cluster"),
-        ("topology hub 3,6", "cluster eu-west has 6 servers; it can have 1 to 5"),
-        ("topology chain 0", "cluster us-east has 0 servers; it can have 1 to 5"),
-        ("topology hub 1,1,1,1,1,1,1,1,1", "a topology has at most 8 clusters, this one has 9"),
-    ] {
-        console.refused(line, why);
-        assert_eq!(console.session.take_new_topology(), None, "{line}");
-    }
-}
-
-#[test]
 fn wrong_names_say_which_there_are() {
     let mut console = TestConsole::new();
     console.refused("fault crash us-east/n9", "there are audit, checkout, cli, us-east/n1");

@@ -101,7 +101,8 @@ fn is_here(raft: &GroupRaft, peer: PeerId, now: Time) -> bool {
         || raft.progress(peer).is_some_and(|known| known.was_heard_within(now, window))
 }
 
-fn has_everything(raft: &GroupRaft, peer: PeerId, now: Time) -> bool {
+/// Returns whether a server was heard from lately, and has all that is committed.
+pub(super) fn has_everything(raft: &GroupRaft, peer: PeerId, now: Time) -> bool {
     is_here(raft, peer, now)
         && raft.progress(peer).is_some_and(|known| known.match_index >= raft.commit())
 }

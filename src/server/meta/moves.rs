@@ -138,8 +138,8 @@ impl MetaState {
         homes.all(|home| home.iter().all(|peer| to.peers.contains(peer)))
     }
 
-    /// Moves what has only one server to another one, where it starts again without its state; consumers
-    /// follow their stream.
+    /// Moves what has only one server, besides removed ones, to another one, where it starts again without
+    /// its state; consumers follow their stream.
     pub(crate) fn replace_only(
         &mut self,
         stream: &str,
@@ -148,7 +148,8 @@ impl MetaState {
         to: ProcId,
     ) -> bool {
         let Some(home) = self.home(stream, consumer) else { return false };
-        if *home.0 != [from] {
+        let is_removed = |peer| home.2.as_ref().is_some_and(|to| to.removed.contains(peer));
+        if !home.0.contains(&from) || !home.0.iter().all(|peer| *peer == from || is_removed(peer)) {
             return false;
         }
         let begin_anew = |(peers, group, desired): Home<'_>| {

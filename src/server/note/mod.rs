@@ -286,6 +286,12 @@ pub enum Note {
         /// The number of its clients. Without any, it exits at once.
         clients: u64,
     },
+    /// A server that was alone has started in a cluster, whose meta group does not know its stream, and
+    /// deleted it.
+    Orphaned {
+        /// The stream.
+        stream: Arc<str>,
+    },
 }
 
 /// The reason why messages were removed.
@@ -341,6 +347,7 @@ impl Note {
             | Self::Sourcing { stream, .. }
             | Self::MessagesDropped { stream, .. }
             | Self::EntriesDropped { stream, .. }
+            | Self::Orphaned { stream }
             | Self::Consumer { stream, .. } => Some(stream),
             Self::Traced { stream, .. } => stream.as_ref(),
             _ => None,
@@ -369,6 +376,7 @@ impl Fold for Note {
             | Self::StreamUpdated { stream }
             | Self::StreamDeleted { stream, .. }
             | Self::CopyRemoved { stream }
+            | Self::Orphaned { stream }
             | Self::BatchAbandoned { stream, .. } => (stream, 0, 0),
             Self::StreamRestored { stream, messages } => (stream, *messages, 0),
             Self::Stored { stream, seq, .. }

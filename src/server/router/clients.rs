@@ -87,7 +87,7 @@ pub(crate) struct Violation {
 /// The clients of a server, by their connections.
 #[derive(Debug, Clone)]
 pub struct Clients {
-    config: Arc<ServerConfig>,
+    pub(super) config: Arc<ServerConfig>,
     server_id: Arc<str>,
     pub(super) all: BTreeMap<ConnId, ClientConn>,
     /// The number of clients that ever connected.
@@ -169,6 +169,13 @@ impl Clients {
         self.published
     }
 
+    /// Tells the clients that understand a later `INFO` which servers the cluster has now.
+    pub(crate) fn announce_servers(&self, cx: &mut Context<'_>) {
+        for (conn, client) in self.all.iter().filter(|(_, client)| client.options.protocol >= 1) {
+            cx.send(*conn, Frame::Server(ServerOp::Info(Box::new(self.info(client.id)))));
+        }
+    }
+
     /// Returns the server's `INFO` for a client.
     fn info(&self, client_id: u64) -> ServerInfo {
         let (config, settings) = (&self.config, &self.config.settings);
@@ -188,6 +195,7 @@ impl Clients {
             cluster: config.is_clustered().then(|| config.cluster.to_string()),
             domain: config.domain.as_ref().map(ToString::to_string),
             api_lvl: API_LEVEL.into(),
+            servers: config.members.iter().map(|(id, _)| *id).collect(),
             ..ServerInfo::default()
         }
     }

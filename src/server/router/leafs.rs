@@ -114,6 +114,8 @@ impl Router {
             let Some((n, dialling)) = found else { return cx.close(conn) };
             dialling.conn = None;
             remote = Some(*n);
+        } else if !self.config.accepts_leafs {
+            return cx.close(conn);
         }
         let leaf = Leaf {
             peer,

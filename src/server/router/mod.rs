@@ -175,6 +175,12 @@ impl Router {
         self.clients.connected = connected;
     }
 
+    /// Replaces the configuration; all connections stay.
+    pub(super) fn set_config(&mut self, config: &Arc<ServerConfig>) {
+        self.config = Arc::clone(config);
+        self.clients.config = Arc::clone(config);
+    }
+
     /// Returns the server's id.
     pub fn id(&self) -> &Arc<str> {
         &self.id
@@ -231,7 +237,10 @@ impl Router {
         }
         match self.leaf_closed(cx, conn).or_else(|| self.gateway_closed(cx, conn)) {
             Some(changes) => changes,
-            None if self.config.is_member(peer) => self.routes.closed(conn, peer),
+            // The route to a retired server may outlast its membership.
+            None if self.config.is_member(peer) || self.routes.all.contains_key(&peer) => {
+                self.routes.closed(conn, peer)
+            }
             None => Vec::new(),
         }
     }

@@ -25,13 +25,13 @@ pub enum Adds {
     App(&'static str),
 }
 
-/// The label of the action that leaves the scene.
-const NEW_CLUSTERS: &str = "Start with new clusters";
+/// The label of the action that links two regions.
+const ADD_LINK: &str = "Add link{regions}";
 
 impl AddEntry {
-    /// Returns whether it leaves the scene, which an embed never does.
-    pub fn leaves_scene(&self) -> bool {
-        self.adds == Adds::Action(NEW_CLUSTERS)
+    /// Returns whether it makes sense in a world with this many regions.
+    pub fn fits(&self, regions: usize) -> bool {
+        regions > 1 || self.adds != Adds::Action(ADD_LINK)
     }
 }
 
@@ -62,7 +62,9 @@ const ON_SERVERS: &[AddEntry] = &[
     form("Key-value bucket", "Create bucket", Icon::Key, "Keys with values, history and a TTL"),
     form("Object store", "Create object store", Icon::Copy, "Files with metadata"),
     form("Message", "Publish", Icon::Send, "Publish one by hand"),
-    form("New clusters", NEW_CLUSTERS, Icon::Restart, "Leave this scene and start empty"),
+    form("Region", "Add region", Icon::Globe, "A cluster far away, linked to one that is here"),
+    form("Server", "Add server", Icon::Server, "One more in a cluster"),
+    form("Link", ADD_LINK, Icon::Plug, "Connects two regions"),
 ];
 
 const APPS: &[AddEntry] = &[
@@ -82,7 +84,8 @@ mod tests {
 
     #[test]
     fn the_menu_has_every_kind_of_app_and_every_action_of_a_cluster() {
-        let listed: Vec<Adds> = ON_SERVERS.iter().chain(APPS).map(|entry| entry.adds).collect();
+        let listed: Vec<Adds> =
+            GROUPS.iter().flat_map(|(_, entries)| *entries).map(|entry| entry.adds).collect();
         let actions = ACTIONS.iter().filter(|action| action.on == AppliesTo::Cluster);
         let mut expected: Vec<Adds> = actions.map(|action| Adds::Action(action.label)).collect();
         expected.extend(Behaviour::KINDS.map(Adds::App));

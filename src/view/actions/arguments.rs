@@ -14,6 +14,7 @@ use crate::world::bucket::{BucketKind, Object, ObjectStore, Revision, SubjectKin
 use crate::world::{StreamView, World};
 
 use super::add_app::{cluster_of, stream_of};
+use super::growth;
 use super::moves;
 use crate::view::base::entity::Entity;
 use crate::view::query::promotion::{is_same, origin_of};
@@ -151,7 +152,7 @@ impl<'a> Selection<'a> {
             "prefix" => format!("{}.>", self.value("cluster")?),
             "other" => self.seen_from_here(&self.other_stream()?).to_owned(),
             "others" => self.other_stream().map(|_| String::new())?,
-            _ => return None,
+            _ => return growth::value(self.world, self.entity, hole),
         })
     }
 

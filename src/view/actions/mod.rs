@@ -8,6 +8,7 @@ pub(crate) mod buttons;
 pub mod cut;
 pub(crate) mod fault_levels;
 pub mod faults;
+mod growth;
 pub(crate) mod link_sliders;
 mod moves;
 pub mod quick_faults;

@@ -3,6 +3,7 @@
 //! A value after a question mark is a field of a form; an action without one runs at once. What the holes
 //! mean is in `arguments`; the fields' names, helps and checks are those of the console's commands.
 
+use crate::console::commands::LEAF_OR_GATEWAY;
 use crate::console::{Form, console_for, facts};
 use crate::world::World;
 use crate::world::bucket::{BucketKind, SubjectKind};
@@ -10,6 +11,7 @@ use crate::world::bucket::{BucketKind, SubjectKind};
 use super::add_app::cluster_of;
 use super::advice::{Step, advice};
 use super::arguments::Selection;
+use super::growth::leaf_link;
 use crate::view::base::entity::Entity;
 
 #[cfg(test)]
@@ -22,6 +24,8 @@ pub enum AppliesTo {
     Cluster,
     /// A server.
     Server,
+    /// A leaf link.
+    LeafLink,
     /// A plain stream.
     Stream,
     /// A message of a plain stream.
@@ -100,7 +104,19 @@ pub const ACTIONS: &[MenuAction] = &[
         "object add ?{new:files} --ttl=? --max-bucket-size=? --cluster={placement} --replicas=?{replicas}",
     ),
     action(AppliesTo::Cluster, "Publish", PUBLISH),
-    action(AppliesTo::Cluster, "Start with new clusters", "topology hub ?3,1,1"),
+    action(
+        AppliesTo::Cluster,
+        "Add region",
+        "region add ?{new-region} --servers=?3 --link=?leaf --to=?{cluster} --latency=?40ms --force",
+    ),
+    action(AppliesTo::Cluster, "Add server", "region add-server ?{cluster} --force"),
+    action(
+        AppliesTo::Cluster,
+        "Add link{regions}",
+        "region link ?{unlinked} ?{cluster} --link=?leaf --latency=?40ms",
+    ),
+    action(AppliesTo::LeafLink, "Deny subjects", "region deny {leaf} {hub} ?{denied}"),
+    action(AppliesTo::Server, "Retire{dead}", "server cluster peer-remove {server} --force"),
     action(AppliesTo::Server, "Show details", "server info {server}"),
     // The answers come after it, so that a second click does not answer.
     action(AppliesTo::Consumer, "Receive a message", "consumer next {stream} {consumer} --no-ack"),
@@ -248,7 +264,8 @@ pub fn is_query(line: &str) -> bool {
 fn kinds(world: &World, entity: &Entity) -> &'static [AppliesTo] {
     match entity {
         Entity::Cluster(_) => &[AppliesTo::Cluster],
-        Entity::Server(_) => &[AppliesTo::Server],
+        Entity::Server(process) if !world.is_removed(*process) => &[AppliesTo::Server],
+        Entity::Link(..) if leaf_link(world, entity).is_some() => &[AppliesTo::LeafLink],
         Entity::App(_) => &[AppliesTo::Received, AppliesTo::App],
         Entity::Consumer { cluster, stream, name }
             if world.consumer(*cluster, stream, name).is_some() =>
@@ -330,6 +347,8 @@ pub fn form(
         if action.line == SOURCE {
             form.or_add_to(selected.targets());
             SOURCE_NOTE.clone_into(&mut form.note);
+        } else if action.line.contains("--link=") {
+            LEAF_OR_GATEWAY.clone_into(&mut form.note);
         }
         Some(run_in(world, form, action.line, cluster, console_client))
     };

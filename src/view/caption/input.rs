@@ -43,6 +43,9 @@ pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
                 )),
             }
         }
+        EventKind::Removed if names.is_server(me) => {
+            out.process(names, me).text(" is retired and does not come back")
+        }
         EventKind::Removed => {
             out.process(names, me).text(" leaves. It closes its connection and does not come back")
         }
@@ -99,6 +102,11 @@ pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
         EventKind::Input(NodeInput::Condition(what)) => return condition(names, out, me, what).build(),
         EventKind::Input(NodeInput::Servers(_)) => out.process(names, me).text(" gets a new list of servers"),
         EventKind::Input(NodeInput::LameDuck) => out.process(names, me).text(" gets SIGUSR2: lame duck mode"),
+        EventKind::Input(NodeInput::Configure(new)) => {
+            // The name of a cluster keeps its small letter.
+            let sentence = new.growth.sentence();
+            out.text(&if sentence.starts_with("the ") { capitalized(&sentence) } else { sentence })
+        }
         EventKind::Input(_) => out.process(names, me).text(" gets a command"),
         EventKind::Dialled { to, .. } => out.process(names, me).text(" connects to ").process(names, *to),
         EventKind::Opened { peer, .. } => {

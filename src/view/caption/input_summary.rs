@@ -29,6 +29,7 @@ pub fn describe_input(input: &Input) -> String {
         }
         Input::Bytes { client, .. } => format!("{client} sends bytes"),
         Input::Read { client, .. } => format!("{client} reads"),
+        Input::Grow(growth) => growth.sentence(),
         Input::Fault(fault) => fault.sentence(),
         Input::Restart { process } => format!("{process} restarts"),
         Input::Resume { process } => format!("{process} resumes"),

@@ -113,6 +113,10 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
         Note::StreamDeleted { stream, .. } => {
             out.process(names, me).text(" deletes its copy of ").code(stream)
         }
+        Note::Orphaned { stream } => {
+            let out = out.fault().process(names, me).text(" deletes ").code(stream);
+            out.text(" with all its messages: the meta group of its new cluster does not know it")
+        }
         Note::CopyRemoved { stream } => {
             let out = out.process(names, me).text(" removes its copy of ");
             stream_name(out, names, me, stream).text(", which is on other servers now")

@@ -108,6 +108,7 @@ fn of_server(note: &server::Note) -> &'static KindInfo {
         Note::Sourcing { what, .. } => of_sourcing(what),
         Note::MessagesDropped { .. } => row!("messages dropped", 96, step(Fault)),
         Note::JetStreamStopped { .. } => row!("JetStream stopped", 90, step(Fault)),
+        Note::Orphaned { .. } => row!("stream orphaned", 96, step(Fault)),
         Note::EntriesDropped { .. } => row!("log cut short", 96, step(Fault)),
     }
 }

@@ -17,7 +17,7 @@ use super::parts::{
 
 pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     let world = names.world();
-    let server = world.server(process)?;
+    let server = world.server(process).filter(|_| !world.is_removed(process))?;
     let state = world.sim().state(process);
     let cluster = world.cluster_of(process).unwrap_or(0);
     let mut badges = vec![state_badge(state)];

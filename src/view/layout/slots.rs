@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::world::Topology;
 use crate::world::bucket::BucketKind;
 
 /// The side of its cluster on which an app stands.
@@ -72,11 +73,25 @@ impl Slots {
     }
 
     /// Sets the cluster that is linked to all others.
+    #[cfg(test)]
     pub fn with_hub(mut self, hub: Option<usize>) -> Self {
         if let Some(cluster) = hub.and_then(|hub| self.clusters.get_mut(hub)) {
             cluster.hub = true;
         }
         self
+    }
+
+    /// Makes room for exactly the clusters and servers of a topology, which changes as its world grows.
+    pub fn fit(&mut self, topology: &Topology) {
+        let count = topology.clusters.len();
+        let links =
+            |name: &str| topology.links.iter().filter(|l| l.from == name || l.to == name).count();
+        let hub =
+            topology.clusters.iter().position(|one| count > 2 && links(&one.name) + 1 == count);
+        self.clusters.resize_with(count, ClusterSlots::default);
+        for (n, (places, cluster)) in self.clusters.iter_mut().zip(&topology.clusters).enumerate() {
+            (places.servers, places.hub) = (cluster.servers.len(), hub == Some(n));
+        }
     }
 
     /// Folds or unfolds a cluster, whatever room there is.

@@ -8,7 +8,7 @@ use crate::view::actions::add_app::new_app;
 use crate::view::actions::run_until::suggestions;
 use crate::view::base::entity::Entity;
 use crate::view::events::routine::busy_apps;
-use crate::world::{Input, Topology};
+use crate::world::Input;
 
 use super::Player;
 use super::lookahead::Until;
@@ -97,8 +97,8 @@ impl Player {
         }
     }
 
-    /// Enters a line in the console. Returns the topology of a new world, if the line asks for one.
-    pub fn enter(&mut self, line: &str) -> Option<Topology> {
+    /// Enters a line in the console.
+    pub fn enter(&mut self, line: &str) {
         self.finish_pending_work();
         self.lines.push(line);
         // As in a shell, a command waits for the one before. A fault does not.
@@ -108,7 +108,7 @@ impl Player {
         // Only a line that does something may start a new branch.
         let mut console = self.playback.timeline().console().clone();
         let inputs = console.enter(line, self.world());
-        let (topology, awaited) = (console.take_new_topology(), console.take_wait_condition());
+        let awaited = console.take_wait_condition();
         if inputs.is_empty() {
             self.playback.set_console(console);
         } else {
@@ -122,7 +122,6 @@ impl Player {
             self.playback.run_until(&condition);
         }
         self.after_change();
-        topology
     }
 
     /// Returns the console line before (`older`) or after the one shown.

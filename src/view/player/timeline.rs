@@ -10,7 +10,7 @@ use crate::kernel::{BranchId, LoggedInput, Time};
 use crate::view::base::traffic_class::Class;
 use crate::view::events::filter::Filter;
 use crate::view::events::step_index::{Hop, StepIndex};
-use crate::world::{History, Input, KEYFRAME_INTERVAL, Role, World};
+use crate::world::{Growth, History, Input, KEYFRAME_INTERVAL, Role, World};
 
 use super::highlights::Cursor;
 use super::moments::Moments;
@@ -217,6 +217,14 @@ impl Timeline {
 
     /// Applies an input to the world, now, and returns its hop. In the past that starts a new branch.
     pub(super) fn apply_input(&mut self, input: Input) -> Option<Hop> {
+        let is_alone = self.world().topology().clusters.len() == 1;
+        if is_alone
+            && matches!(input, Input::Grow(Growth::AddRegion { .. }))
+            && !self.filter.shows_inner()
+        {
+            // As in a world that begins with several clusters, Raft's traffic would hide the rest.
+            self.show_classes(&Class::INNER, false);
+        }
         let (before, left) = (self.branch(), self.cursor());
         self.history.apply_input(input);
         self.copy_state(before, left);

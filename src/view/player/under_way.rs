@@ -5,6 +5,7 @@ use crate::client::behaviour::Job;
 use crate::client::{Activity, Behaviour, OpRecord, Program};
 use crate::kernel::{EventKind, ProcId, ProcState, Span, Time};
 use crate::nats::api::AckPolicy;
+use crate::server::GroupRaft;
 use crate::view::base::format::{count, list, time_left};
 use crate::view::base::names::Names;
 use crate::view::events::routine::{busy_apps, is_busy};
@@ -283,7 +284,23 @@ impl Found<'_> {
             });
             let is_led =
                 up.iter().any(|(.., server)| server.meta().is_none_or(|meta| meta.is_leader()));
-            if are_apart && is_obstructed(world) {
+            let restarts = up.iter().any(|(.., server)| server.awaits_restart())
+                || world.processes_of(n).any(|id| world.sim().will_start(id));
+            let is_joining =
+                |meta: &GroupRaft| meta.leader().is_some() && !meta.is_member(meta.id());
+            if restarts {
+                self.add(
+                    Due::Soon,
+                    format!("{} restarts with its new configuration", cluster.name),
+                );
+            } else if up.iter().filter_map(|(.., server)| server.meta()).any(is_joining)
+                && !is_obstructed(world)
+            {
+                self.add(
+                    Due::Soon,
+                    format!("a server of {} is joining the meta group", cluster.name),
+                );
+            } else if are_apart && is_obstructed(world) {
                 let what = format!("The servers of {} cannot all reach each other", cluster.name);
                 self.add(Due::Blocked, what);
             } else if are_apart {

@@ -6,7 +6,7 @@ use crate::world::faults::{CUT, PAUSE, POWER_CUT, STOP, WIN};
 
 /// The words before the verb of a line.
 const GROUPS: &[&str] =
-    &["stream", "consumer", "kv", "object", "cluster", "answer", "app", "server", "topology"];
+    &["stream", "consumer", "kv", "object", "cluster", "answer", "app", "server", "region"];
 
 /// An icon.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,6 +73,10 @@ pub enum Icon {
     Queue,
     /// A key-value bucket: a key.
     Key,
+    /// A region: a globe.
+    Globe,
+    /// A server: a hexagon.
+    Server,
     /// Three dots: more.
     More,
 }
@@ -114,6 +118,10 @@ impl Icon {
             Self::Stream => "M1.5 5h13v6h-13zM6 5v6M10 5v6",
             Self::Queue => "M6 4h8M6 8h8M6 12h8M2.5 4h.01M2.5 8h.01M2.5 12h.01",
             Self::Key => "M4.5 5a3 3 0 1 0 0 6 3 3 0 0 0 0-6M7.5 8h7v3M11.5 8v2",
+            Self::Globe => {
+                "M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2M2 8h12M8 2c-3 3-3 9 0 12M8 2c3 3 3 9 0 12"
+            }
+            Self::Server => "M8 1.5l5.5 3.25v6.5L8 14.5l-5.5-3.25v-6.5z",
             Self::More => "M3 8h.01M8 8h.01M13 8h.01",
         }
     }
@@ -151,10 +159,10 @@ impl Icon {
     pub fn of_offer(line: &str) -> Self {
         let verb = line.split(' ').find(|word| !GROUPS.contains(word)).unwrap_or_default();
         match verb {
-            "add" | "put" | "link" | "hub" => Self::Plus,
+            "add" | "put" | "link" | "add-server" => Self::Plus,
             "pub" | "request" => Self::Send,
-            "rm" | "del" | "purge" | "term" => Self::Close,
-            "edit" | "update" | "meta" | "rename" => Self::Sliders,
+            "rm" | "del" | "purge" | "term" | "peer-remove" => Self::Close,
+            "edit" | "update" | "meta" | "rename" | "deny" => Self::Sliders,
             "revert" | "nak" => Self::Restart,
             "step-down" => Self::Crown,
             _ => Self::Prompt,

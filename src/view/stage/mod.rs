@@ -87,6 +87,7 @@ pub fn build(
     hover: Option<&Entity>,
     plain: &[Entity],
 ) -> Stage {
+    places.fit(world.topology());
     let names = Names::new(world);
     let streams = world.streams();
     let flows = Flow::among(world, &streams);

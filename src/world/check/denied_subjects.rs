@@ -18,6 +18,8 @@ type Published = (usize, Arc<str>, Vec<u8>);
 #[derive(Debug, Clone, Default)]
 pub struct DeniedSubjects {
     published: BTreeSet<Published>,
+    /// The subjects and texts of the other messages: a link may deny them only later.
+    free: BTreeSet<(Arc<str>, Vec<u8>)>,
     next: u64,
 }
 
@@ -35,6 +37,8 @@ impl DeniedSubjects {
             if is_denied(world.topology(), cluster, &message.subject) {
                 let subject = Arc::clone(&message.subject);
                 self.published.insert((cluster, subject, message.payload.to_vec()));
+            } else if !message.subject.starts_with("$JS.") {
+                self.free.insert((Arc::clone(&message.subject), message.payload.to_vec()));
             }
         }
     }
@@ -70,6 +74,7 @@ impl DeniedSubjects {
 
     fn is_of(&self, cluster: usize, subject: &Arc<str>, text: &[u8]) -> bool {
         self.published.contains(&(cluster, Arc::clone(subject), text.to_vec()))
+            || self.free.contains(&(Arc::clone(subject), text.to_vec()))
     }
 }
 

@@ -23,6 +23,9 @@ pub fn has_recovered(world: &World) -> Result<(), Violation> {
     if let Some((id, ..)) = world.servers().find(|(_, state, _)| *state != ProcState::Up) {
         return wrong(world.name(id), "it does not run");
     }
+    if let Some((id, ..)) = world.servers().find(|(.., server)| server.awaits_restart()) {
+        return wrong(world.name(id), "it has not restarted for its new configuration");
+    }
     for (at, cluster) in world.topology().clusters.iter().enumerate() {
         let jetstream = world.topology().jetstream_of(at);
         let here = world.servers().filter(|(id, ..)| world.jetstream_of(*id) == jetstream);

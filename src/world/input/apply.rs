@@ -41,6 +41,7 @@ pub(in crate::world) fn apply(world: &mut World, input: &Input) -> Result<EventI
         Input::Read { client, operations } => {
             send_input(world, client, NodeInput::Read(*operations))?
         }
+        Input::Grow(growth) => world.grow(growth)?,
         Input::Fault(fault) => fault.apply(world)?,
         Input::Restart { process } => each(world, process, |world, process| {
             finish_stop(world, process);

@@ -3,6 +3,7 @@
 
 mod apply;
 pub mod faults;
+mod growth;
 #[cfg(test)]
 mod json_tests;
 mod move_client;
@@ -13,10 +14,11 @@ use serde::{Deserialize, Serialize};
 use crate::client::{Behaviour, Call};
 use crate::kernel::LinkSpec;
 
-use super::topology::ClientSpec;
+use super::topology::{ClientSpec, Growth};
 
 pub(super) use apply::apply;
 pub use faults::{FAULTS, Fault, FaultKind};
+pub use growth::Consequence;
 pub use validate::InputError;
 
 /// An input from outside. Servers are named `cluster/server`, clients by their name.
@@ -109,6 +111,8 @@ pub enum Input {
         /// The properties.
         spec: LinkSpec,
     },
+    /// The topology changes.
+    Grow(Growth),
     /// A fault is injected, or one of a machine becomes neutral.
     #[serde(untagged)]
     Fault(Fault),

@@ -94,23 +94,24 @@ impl World {
         }
     }
 
-    /// Gives the link from a client to a server in another region the properties of the links from the servers
-    /// of its home to that server, and the faults that all of these have.
-    fn link_across(&mut self, client: ProcId, home: usize, server: ProcId) {
-        let link = |near: ProcId| Some((near, self.sim.link(near, server)?.clone()));
-        let links: Vec<(ProcId, Link)> = self.processes_of(home).filter_map(link).collect();
-        self.sim.prepare_link(client, server, links.first().map_or(DISTANT, |(_, link)| link.spec));
+    /// Gives the link from a process to one outside the cluster `home` the properties of the links from the
+    /// servers of that cluster to it, and the faults that all of these have.
+    pub(super) fn link_across(&mut self, process: ProcId, home: usize, far: ProcId) {
+        let link = |near: ProcId| Some((near, self.sim.link(near, far)?.clone()));
+        let links: Vec<(ProcId, Link)> =
+            self.processes_of(home).filter(|near| *near != process).filter_map(link).collect();
+        self.sim.prepare_link(process, far, links.first().map_or(DISTANT, |(_, link)| link.spec));
         if links.is_empty() {
             return;
         }
         if links.iter().all(|(_, link)| link.cut) {
-            self.sim.cut(client, server);
+            self.sim.cut(process, far);
         }
-        if links.iter().all(|(near, link)| link.blocked[usize::from(*near > server)]) {
-            self.sim.block(client, server);
+        if links.iter().all(|(near, link)| link.blocked[usize::from(*near > far)]) {
+            self.sim.block(process, far);
         }
-        if links.iter().all(|(near, link)| link.blocked[usize::from(server > *near)]) {
-            self.sim.block(server, client);
+        if links.iter().all(|(near, link)| link.blocked[usize::from(far > *near)]) {
+            self.sim.block(far, process);
         }
     }
 }

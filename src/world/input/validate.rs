@@ -32,9 +32,12 @@ pub enum InputError {
     /// A link from a process to itself.
     #[error("a link connects two different processes, not {0} with itself")]
     SameEnds(String),
-    /// A new client that is not possible.
+    /// A new client or topology that is not possible.
     #[error(transparent)]
     Client(#[from] TopologyError),
+    /// A change of the topology that is not possible now.
+    #[error("{0}")]
+    Growth(String),
     /// A number that is too large.
     #[error("{0}")]
     Number(String),
@@ -262,6 +265,7 @@ impl World {
                 let process = self.find("client", client)?;
                 of_kind(client, "connection from outside", self.wire(process)).map(|_| ())
             }
+            Input::Grow(growth) => self.grown(growth).map(|_| ()),
             Input::Fault(fault) => fault.check(self),
             Input::Restart { process } | Input::Resume { process } => {
                 self.find_all(process).map(|_| ())

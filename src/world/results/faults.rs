@@ -41,7 +41,11 @@ impl FaultSpans {
             Input::Link { a, b, .. } => {
                 self.update(world, Some(format!("the link {a} – {b} changes")))
             }
-            Input::Restart { .. } | Input::Resume { .. } | Input::Heal { .. } | Input::HealAll => {
+            Input::Grow(_)
+            | Input::Restart { .. }
+            | Input::Resume { .. }
+            | Input::Heal { .. }
+            | Input::HealAll => {
                 self.update(world, None);
             }
             _ => {}

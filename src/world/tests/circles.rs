@@ -48,9 +48,15 @@ fn a_message_that_gives_itself_back_goes_round_in_time() {
 
 #[test]
 fn nobody_is_sent_to_for_ever_behind_a_link_that_carries_nothing() {
-    let mut topology = Topology::with_layout(LeafLayout::Hub, &[1, 1]).unwrap();
-    topology.links[0].deny_exports = vec!["in.>".to_owned()];
-    topology.clients.clear();
+    let cluster = |name: &str| Cluster {
+        domain: Some(name.to_owned()),
+        ..Cluster::of(name.to_owned(), vec!["n1".to_owned()])
+    };
+    let mut topology = Topology::of(vec![cluster("hub"), cluster("leaf")]);
+    topology.links = vec![ClusterLink {
+        deny_exports: vec!["in.>".to_owned()],
+        ..ClusterLink::leaf("leaf", "hub")
+    }];
     let names: Vec<String> = topology.clusters.iter().map(|c| c.name.clone()).collect();
     let mut world = World::new(topology).unwrap();
     for (client, cluster) in [("hub", &names[0]), ("c", &names[1])] {

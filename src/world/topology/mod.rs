@@ -1,6 +1,7 @@
-//! A topology: everything about a world that is fixed before its first event, as data.
+//! A topology: the clusters, links and clients that a world begins with, as data.
 
 mod cluster_link;
+mod growth;
 mod numbers;
 mod super_cluster;
 
@@ -16,6 +17,7 @@ use crate::nats::go_json::is_default;
 use crate::server::ServerSettings;
 
 pub use cluster_link::{ClusterLink, LinkKind};
+pub use growth::Growth;
 
 /// The maximum number of servers in a cluster.
 pub(super) const MAX_SERVERS: usize = 5;
@@ -90,6 +92,14 @@ pub struct ClientSpec {
 }
 
 impl ClientSpec {
+    /// The beginning of the name of a region's console; the region's name follows.
+    pub const CONSOLE_PREFIX: &str = "cli-";
+
+    /// Returns the console of a region.
+    pub fn console_of(region: &str) -> Self {
+        Self::new(&format!("{}{region}", Self::CONSOLE_PREFIX), region, Role::Console)
+    }
+
     /// Returns a client that connects to the servers of a cluster in turn, without a behaviour.
     pub fn new(name: &str, cluster: &str, role: Role) -> Self {
         let (name, cluster) = (name.to_owned(), cluster.to_owned());

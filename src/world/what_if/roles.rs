@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::kernel::ProcId;
 use crate::world::faults::{PAUSE, Target};
-use crate::world::{Fault, Input, World};
+use crate::world::{Fault, Growth, Input, World};
 
 /// The faults that one kind of input heals.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -187,6 +187,9 @@ impl StandIns {
             }
             Input::Restart { process } => {
                 Input::Restart { process: self.get(Family::Down, process)? }
+            }
+            Input::Grow(Growth::Retire { server }) => {
+                Input::Grow(Growth::Retire { server: self.get(Family::Down, server)? })
             }
             Input::Resume { process } => {
                 Input::Resume { process: self.get(Family::Paused, process)? }

@@ -97,9 +97,6 @@ fn console() {
             for input in session.interrupt(&world) {
                 world.try_apply_input(&input).unwrap();
             }
-            if let Some(topology) = session.take_new_topology() {
-                world = World::new(topology).unwrap();
-            }
         }
         look(&world);
         pass(&mut world, Span::secs(5));

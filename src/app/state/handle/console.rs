@@ -3,24 +3,18 @@
 use bytes::Bytes;
 use leptos::prelude::*;
 
-use crate::console::{Entry, Output};
-use crate::lesson::link::{Link, SceneRef};
+use crate::console::{Entry, Output, consequences};
 use crate::view::actions::table::is_query;
 use crate::view::{Entity, PlayerCommand};
-use crate::world::{Topology, World};
+use crate::world::Consequence;
 
-use super::{PlayerHandle, PlayerState};
-use crate::app::browser::url_options::UrlOptions;
+use super::PlayerHandle;
 use crate::app::state::panels::DrawerTab;
 
 impl PlayerHandle {
     /// Runs a line of the console.
     pub(crate) fn enter_line(self, line: &str) {
-        self.state.update_value(|state| {
-            if let Some(topology) = state.player.enter(line) {
-                state.navigate_to(topology);
-            }
-        });
+        self.state.update_value(|state| state.player.enter(line));
         self.refresh();
     }
 
@@ -30,6 +24,11 @@ impl PlayerHandle {
             self.drawer_tab.set(Some(DrawerTab::Console));
         }
         self.enter_line(line);
+    }
+
+    /// Returns what a line would do besides what it says.
+    pub(crate) fn consequences(self, line: &str) -> Vec<Consequence> {
+        self.state.with_value(|state| consequences(line, state.player.world()))
     }
 
     /// Interrupts the console's latest line.
@@ -82,23 +81,5 @@ impl PlayerHandle {
     /// Returns whether this is the client at whose console lines are typed.
     pub(crate) fn is_console_client(self, entity: &Entity) -> bool {
         self.state.with_value(|state| state.player.is_console_client(entity))
-    }
-}
-
-impl PlayerState {
-    /// Shows another world. Like another scene, it is a new page, so an embed does not go there.
-    fn navigate_to(&mut self, topology: Topology) {
-        if UrlOptions::read().embed {
-            let notice =
-                "This frame stays with its clusters. Open it in the sandbox to start with others.";
-            return self.player.dispatch(PlayerCommand::ShowNotice(notice.to_owned()));
-        }
-        match World::new(topology.clone()) {
-            Ok(world) => {
-                let link = Link::new(SceneRef::Own(Box::new(topology)), &[], &world).encode();
-                let _ = window().location().set_href(&format!("?s={link}"));
-            }
-            Err(why) => self.player.dispatch(PlayerCommand::ShowNotice(why.to_string())),
-        }
     }
 }

@@ -64,8 +64,20 @@ fn every_action_works_with_the_values_its_form_has() {
     run(&mut regions, "pub orders.new first -J");
     run(&mut regions, "consumer add ORDERS workers --defaults");
     let web = Entity::App(regions.process("web").unwrap());
+    let mut grown = orders.clone();
+    for line in [
+        "region add eu --servers 1",
+        "region add ap --servers 1 --link none",
+        "fault crash us-east/n3",
+    ] {
+        run(&mut grown, line);
+        grown.run_until(grown.now() + Span::secs(10));
+    }
+    let [leaf, dead] = ["eu/n1", "us-east/n3"].map(|name| grown.process(name).unwrap());
     let mut done: Vec<MenuAction> = Vec::new();
     for (world, entity) in [
+        (&grown, Entity::Cluster(0)),
+        (&grown, Entity::link(leaf, dead)),
         (&orders, Entity::Cluster(0)),
         (&orders, server),
         (&orders, stream("ORDERS")),
@@ -88,6 +100,8 @@ fn every_action_works_with_the_values_its_form_has() {
             done.push(action);
         }
     }
+    let retire = line(&grown, &Entity::Server(dead), "Retire");
+    assert_eq!(run(&mut grown, &retire).0, State::Done);
     let resume = line(&paused, &consumer, "Resume");
     assert_eq!(run(&mut paused, &resume).0, State::Done);
     let receive = line(&orders, &consumer, "Receive a message");
@@ -104,8 +118,8 @@ fn every_action_works_with_the_values_its_form_has() {
     }
     let tested = |action: &&MenuAction| {
         action.on == AppliesTo::Received
-            || action.label.starts_with("Resume")
             || action.line == MOVE
+            || ["Resume{paused}", "Retire{dead}"].contains(&action.label)
     };
     let all = ACTIONS.iter().filter(|action| !tested(action));
     let missing: Vec<&MenuAction> = all.filter(|action| !done.contains(action)).collect();

@@ -4,7 +4,7 @@ use crate::client::{Activity, Call, Client, Note, Outcome};
 use crate::kernel::{EventKind, OneShotFault, ProcId, ProcState};
 use crate::server::Timer;
 use crate::view::query::stream_content::newest;
-use crate::world::{self, NodeInput, NodeTimer};
+use crate::world::{self, Growth, NodeInput, NodeTimer};
 
 use super::call::has_restarted;
 use super::words::Word;
@@ -24,6 +24,11 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     }
     match &cx.event.kind {
         EventKind::Crashed { .. } => match (cx.alike().len(), cx.names().world().client(place)) {
+            (_, None) if cx.names().world().sim().will_start(place) => template(
+                74,
+                "{} restarts|{} stops, to start again with its new configuration",
+                &[me],
+            ),
             (_, None) if is_shut_down(cx) => {
                 template(91, "{} stops|{} has shut down in good order", &[me])
             }
@@ -50,6 +55,14 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             let text = "lame duck|{} is a lame duck: it takes no new clients, and hands over what it leads";
             template(89, text, &[me])
         }
+        // It outweighs the starts of new servers, and the faults that their links inherit.
+        EventKind::Input(NodeInput::Configure(new)) => match new.growth {
+            Growth::AddRegion { .. } => template(94, "new region", &[]),
+            Growth::AddServer { .. } => template(94, "new server", &[]),
+            Growth::AddLink { .. } => template(94, "new link", &[]),
+            Growth::Deny { .. } => template(94, "denied subjects", &[]),
+            Growth::Retire { .. } => template(94, "retired", &[]),
+        },
         EventKind::Started => match cx.alike().len() {
             2.. if are_all(cx) => {
                 let cluster = Word::Cluster(cx.cluster());

@@ -8,7 +8,7 @@ use crate::client::{Call, Dialect};
 use crate::jetstream::raft;
 use crate::kernel::EventKind;
 use crate::nats::api::Retention;
-use crate::server::{Frame, Note, Removal, RouteOp};
+use crate::server::{Frame, META, Note, Removal, RouteOp};
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content::newest;
 use crate::world::StreamView;
@@ -42,6 +42,16 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         }
         Note::StreamUpdated { stream } if leads(cx, stream) => {
             template(72, "changed|{} has a new configuration", &[cx.stream(stream)])
+        }
+        Note::Orphaned { .. } => warning(97, "stream lost", &[]),
+        Note::MembersChanged { group, members } if **group == *META => {
+            cx.names().world().server(cx.event.place)?.meta().filter(|meta| meta.is_leader())?;
+            let counts = [members.len(), members.len() / 2 + 1].map(|n| Word::Spelled(n as u64));
+            template(
+                76,
+                "meta group|The meta group has {} servers now, so a majority is {}",
+                &counts,
+            )
         }
         Note::MembersChanged { group, members } => {
             let stream = stream_of(cx, group).filter(|stream| leads(cx, stream))?;

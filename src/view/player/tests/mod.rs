@@ -4,6 +4,7 @@ mod actions;
 mod apps;
 mod buckets;
 mod failover;
+mod growth;
 mod labels;
 mod lessons;
 mod long_run;

@@ -65,8 +65,8 @@ pub(super) struct ViewState {
 
 impl ViewState {
     pub(super) fn new(topology: &Topology) -> Self {
-        let clusters = topology.clusters.iter().map(|cluster| cluster.servers.len());
-        let slots = Slots::new(clusters).with_hub(hub(topology));
+        let mut slots = Slots::default();
+        slots.fit(topology);
         Self { slots, rows: FEW_ROWS, ..Self::default() }
     }
 
@@ -382,12 +382,4 @@ fn classes(timeline: &Timeline) -> Vec<(Class, bool)> {
         });
     let all = Class::ALL.into_iter().filter(|class| *class != Class::Mirror || mirrors);
     all.map(|class| (class, timeline.filter().shows(class))).collect()
-}
-
-/// Returns the cluster that is linked with all the others, if there are more than two clusters.
-fn hub(topology: &Topology) -> Option<usize> {
-    let count = topology.clusters.len();
-    let joined =
-        |name: &str| topology.links.iter().filter(|l| l.from == name || l.to == name).count();
-    topology.clusters.iter().position(|cluster| count > 2 && joined(&cluster.name) + 1 == count)
 }

@@ -5,7 +5,7 @@
 
 use crate::kernel::{LinkSpec, Span};
 use crate::world::what_if::run::Run;
-use crate::world::{ClientSpec, Input, Role, Topology};
+use crate::world::{ClientSpec, Growth, Input, Role, Topology};
 
 use super::kind::{ChangeKind, Visitor, check_span, parse_span};
 use super::plan::Plan;
@@ -62,6 +62,12 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
                 let app =
                     ClientSpec::new(client, cluster, known.map(|app| app.role).unwrap_or_default());
                 inputs.extend(access(topology, visitor, &app));
+            }
+            Some(Input::Grow(
+                Growth::AddRegion { link: Some(link), .. } | Growth::AddLink { link },
+            )) => {
+                let new = changed(visitor, (&link.from, &link.to), None, link.link);
+                link.link = new.unwrap_or(link.link);
             }
             Some(Input::Link { a, b, spec }) => {
                 if let Some(new) = changed(visitor, ends(topology, a, b), Some(action), *spec) {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value};
 
 use crate::client::{Behaviour, Call, Draft};
-use crate::world::what_if::run::Run;
+use crate::world::what_if::run::{Run, clusters};
 use crate::world::{ClientSpec, Input, Topology};
 
 /// What a repeat is going to do.
@@ -43,7 +43,7 @@ impl Plan {
     /// Calls a function for each call: those of the setup, then those of the inputs.
     pub(super) fn for_each_call(&mut self, mut visit: impl FnMut(Place<'_>, &mut Call)) {
         let homes = self.homes();
-        let clusters = self.topology.clusters.clone();
+        let clusters = clusters(&self.topology, self.inputs.iter().flatten());
         let mut visit = |action, client: &str, call: &mut Call| {
             let domain = call.domain().or_else(|| api_subject(call)?.0);
             let named =
@@ -112,6 +112,7 @@ impl Plan {
         let inputs = inputs.flat_map(|(action, all)| all.iter().map(move |input| (action, input)));
         let later = inputs.filter_map(|(action, input)| match input {
             Input::AddClient(spec) => Some(first(spec)),
+            Input::Grow(growth) => growth.console().as_ref().map(first),
             Input::MoveClient { client, cluster, .. } => {
                 Some((Some(action), client.clone(), cluster.clone()))
             }

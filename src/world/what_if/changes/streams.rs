@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::client::{Call, kv, object};
 use crate::nats::api::Storage;
-use crate::world::what_if::run::Run;
+use crate::world::what_if::run::{Run, clusters};
 
 use super::kind::{ChangeKind, Visitor, check_switch, in_cluster};
 use super::plan::{Plan, api_subject, edit_body};
@@ -60,7 +60,8 @@ const fn storage_name(in_memory: bool) -> &'static str {
 
 fn check_replicas(run: &Run, target: &str, replicas: u64) -> Result<(), String> {
     let name = target.split('/').next().unwrap_or_default();
-    let cluster = run.topology.clusters.iter().find(|cluster| cluster.name == name);
+    let all = clusters(&run.topology, run.inputs.iter().map(|logged| &logged.input));
+    let cluster = all.iter().find(|cluster| cluster.name == name);
     let servers = cluster.map_or(1, |cluster| cluster.servers.len() as u64);
     if (1..=servers).contains(&replicas) {
         return Ok(());

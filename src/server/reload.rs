@@ -1,0 +1,138 @@
+//! A new configuration file: a running server takes a part of it at once, and the rest when it starts again.
+//!
+//! With nats-server 2.15.1 a reload adds a hub to the leaf remotes, and the servers of a cluster or
+//! super-cluster tell each other of new ones. It refuses to change the domain or the denied subjects of a
+//! remote, to listen for leaves, and to add a `cluster` or `gateway` block.
+
+use std::sync::Arc;
+
+use crate::kernel::Span;
+
+use super::meta::MetaState;
+use super::raft_member::{GroupCall, META};
+use super::{Context, Note, Server, ServerConfig, Timer};
+
+/// The time between the end of a server's process and its start, when it restarts.
+const DOWNTIME: Span = Span::millis(300);
+
+/// The changes of a server's configuration that are still to come.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Pending {
+    /// Its configuration file, if it runs with another configuration.
+    file: Option<Arc<ServerConfig>>,
+    /// True if it shuts down in order to start again.
+    is_restarting: bool,
+    /// True if it is new in a meta group that others have founded.
+    pub(super) joins: bool,
+}
+
+impl ServerConfig {
+    /// Returns the configuration that a server with this one has after it has reloaded a file.
+    fn reloaded(&self, file: &Self) -> Self {
+        let mut config =
+            Self { retired: file.retired.clone(), tags: file.tags.clone(), ..self.clone() };
+        if self.is_clustered() {
+            config.members.clone_from(&file.members);
+        }
+        if !self.gateways.is_empty() {
+            config.gateways.clone_from(&file.gateways);
+        }
+        for (n, remote) in file.leafs.iter().enumerate() {
+            match config.leafs.get_mut(n) {
+                Some(known) => known.servers.clone_from(&remote.servers),
+                None => config.leafs.push(remote.clone()),
+            }
+        }
+        config
+    }
+
+    /// Returns whether a server with this configuration must restart to have that of a file.
+    pub fn needs_restart_for(&self, file: &Self) -> bool {
+        self.reloaded(file) != *file
+    }
+}
+
+impl Server {
+    /// Returns a server that has never run, and joins a meta group that others have founded.
+    pub fn joining(config: ServerConfig) -> Self {
+        let pending = Pending { joins: true, ..Pending::default() };
+        Self { pending, is_recovering_meta: true, ..Self::new(config) }
+    }
+
+    /// Returns the configuration that it starts with next time.
+    pub fn config_file(&self) -> &ServerConfig {
+        self.pending.file.as_deref().unwrap_or(&self.cluster.config)
+    }
+
+    /// Returns whether a part of its configuration file has no effect before it starts again.
+    pub fn awaits_restart(&self) -> bool {
+        self.cluster.config.needs_restart_for(self.config_file())
+    }
+
+    /// Replaces its configuration file, whether it runs or not.
+    pub fn write_config(&mut self, file: Arc<ServerConfig>) {
+        self.pending.file = Some(file);
+    }
+
+    /// Takes all of the configuration file that needs no restart, and restarts after a delay if one is given.
+    pub(super) fn reload(&mut self, cx: &mut Context<'_>, restart_in: Option<Span>) {
+        let before = Arc::clone(&self.cluster.config);
+        let config = Arc::new(before.reloaded(self.config_file()));
+        self.set_config(Arc::clone(&config));
+        let router = &mut self.cluster.router;
+        for (peer, _) in config.members.iter().filter(|member| !before.members.contains(member)) {
+            router.routes.dial(cx, *peer);
+        }
+        if config.members != before.members {
+            router.clients.announce_servers(cx);
+        }
+        for remote in before.leafs.len()..config.leafs.len() {
+            router.dial_hub(cx, remote);
+        }
+        router.dial_gateways(cx);
+        self.update_meta_contacts(cx);
+        if let Some(delay) = restart_in {
+            cx.set_timer(delay, Timer::Restart);
+        }
+    }
+
+    /// Shuts down in an orderly way, in order to start again with the configuration file.
+    pub(super) fn restart(&mut self, cx: &mut Context<'_>) {
+        if self.awaits_restart() && !self.cluster.router.is_stopping {
+            self.pending.is_restarting = true;
+            self.stop(cx);
+        }
+    }
+
+    /// Ends the process, at the end of an orderly shutdown.
+    pub(super) fn exit(&mut self, cx: &mut Context<'_>) {
+        self.streams.sync();
+        if self.pending.is_restarting { cx.exit_and_start_again(DOWNTIME) } else { cx.exit() }
+    }
+
+    /// Reads the configuration file, when the process starts.
+    pub(super) fn read_config(&mut self, cx: &mut Context<'_>) {
+        self.pending.is_restarting = false;
+        let Some(file) = self.pending.file.take() else { return };
+        if file.is_clustered() && !self.cluster.config.is_clustered() {
+            // A real server keeps their files for another 30 s, but serves them no more.
+            for stream in self.streams.keys() {
+                cx.note(Note::Orphaned { stream: Arc::clone(stream) });
+            }
+            self.streams.clear();
+            self.cluster.assignments = MetaState::default();
+        }
+        self.set_config(file);
+    }
+
+    /// Tells its member of the meta group which servers belong to that group, members or not yet.
+    pub(super) fn update_meta_contacts(&mut self, cx: &mut Context<'_>) {
+        let peers = self.cluster.config.peers().map(|(id, _)| id.0).collect();
+        self.with_group(cx, &META.into(), GroupCall::Contacts { peers, removed: Vec::new() });
+    }
+
+    fn set_config(&mut self, config: Arc<ServerConfig>) {
+        self.cluster.router.set_config(&config);
+        self.cluster.config = config;
+    }
+}

@@ -1,0 +1,153 @@
+//! The consequences of a growth that an operator should know before: restarts, and data that is lost.
+
+use std::collections::BTreeSet;
+
+use crate::kernel::ProcId;
+use crate::server::ServerConfig;
+use crate::world::{Growth, LinkKind, World};
+
+/// A consequence of a growth.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Consequence {
+    /// One or two sentences.
+    pub text: String,
+    /// True if stored messages are lost.
+    pub loses_data: bool,
+}
+
+impl Consequence {
+    const fn note(text: String) -> Self {
+        Self { text, loses_data: false }
+    }
+
+    const fn loss(text: String) -> Self {
+        Self { text, loses_data: true }
+    }
+}
+
+impl World {
+    /// Returns the consequences that a growth would have now; none if it is not possible.
+    pub fn consequences(&self, growth: &Growth) -> Vec<Consequence> {
+        let mut after = self.clone();
+        if after.grow(growth).is_err() {
+            return Vec::new();
+        }
+        let mut all = Vec::new();
+        for (at, cluster) in self.topology.clusters.iter().enumerate() {
+            let files =
+                |id| Some((self.server(id)?.config_file(), after.server(id)?.config_file()));
+            let mut files = self.processes_of(at).filter_map(files);
+            if let Some((old, new)) = files.find(|(old, new)| old.needs_restart_for(new)) {
+                all.push(restart(&cluster.name, old, new));
+                if new.is_clustered() && !old.is_clustered() {
+                    all.extend(self.orphans(old.me));
+                }
+            }
+        }
+        match growth {
+            Growth::Retire { server } => {
+                all.extend(self.process(server).map_or_else(Vec::new, |id| self.retirement(id)));
+            }
+            Growth::AddRegion { link: Some(link), .. } if link.kind == LinkKind::Gateway => {
+                let voters = after.peers_of(self.topology.clusters.len()).count();
+                all.push(Consequence::note(format!(
+                    "The meta group grows to {voters} servers. Streams and consumers can then only be \
+                     created while {} of them reach each other.",
+                    voters / 2 + 1
+                )));
+            }
+            Growth::AddLink { link } if self.are_connected(&link.from, &link.to) => {
+                all.push(Consequence::note(format!(
+                    "{} and {} reach each other already. Leaf links must not form a loop: servers that find \
+                     one close a link, and try again every 30 s.",
+                    link.from, link.to
+                )));
+            }
+            _ => {}
+        }
+        all
+    }
+
+    /// Returns the loss of the streams of a lone server that becomes a member of a cluster.
+    fn orphans(&self, server: ProcId) -> Option<Consequence> {
+        let streams: Vec<&str> = self.server(server)?.streams().map(|(name, _)| &**name).collect();
+        (!streams.is_empty()).then(|| {
+            Consequence::loss(format!(
+                "A server that was alone deletes its streams when it joins others, because their meta group \
+                 does not know them: {}. Back them up first, or mirror them to another region.",
+                streams.join(", ")
+            ))
+        })
+    }
+
+    /// Returns what happens to the streams of a server that is retired.
+    fn retirement(&self, server: ProcId) -> Vec<Consequence> {
+        let name = self.name(server);
+        let mut all = vec![Consequence::note(format!(
+            "{name} no longer counts towards a majority, and cannot come back. Other servers take over its \
+             replicas."
+        ))];
+        let others = self.cluster_of(server).map_or(0, |at| self.processes_of(at).count() - 1);
+        let (mut lost, mut short) = (Vec::new(), Vec::new());
+        for view in self.streams() {
+            let replicas = view.config().map_or(1, |config| config.num_replicas);
+            match view.replicas.as_slice() {
+                all if all.iter().all(|replica| replica.server != server) => {}
+                [_] => lost.push(view.name.to_string()),
+                _ if replicas > others as i64 => short.push(view.name.to_string()),
+                _ => {}
+            }
+        }
+        if !short.is_empty() {
+            let short = short.join(", ");
+            all.push(Consequence::note(format!(
+                "One replica stays missing until you add a server: {short}."
+            )));
+        }
+        if !lost.is_empty() {
+            let lost = lost.join(", ");
+            all.push(Consequence::loss(format!(
+                "It has the only copy of {lost}, which starts again empty."
+            )));
+        }
+        all
+    }
+
+    /// Returns whether links lead from one cluster to another, directly or not.
+    fn are_connected(&self, from: &str, to: &str) -> bool {
+        let mut reached = BTreeSet::from([from]);
+        for _ in &self.topology.links {
+            for link in &self.topology.links {
+                let ends = [link.from.as_str(), link.to.as_str()];
+                if ends.iter().any(|end| reached.contains(end)) {
+                    reached.extend(ends);
+                }
+            }
+        }
+        reached.contains(to)
+    }
+}
+
+/// Returns the restart of a cluster whose servers get a new configuration, with its reason.
+fn restart(cluster: &str, old: &ServerConfig, new: &ServerConfig) -> Consequence {
+    let change = match &new.domain {
+        _ if old.is_clustered() != new.is_clustered() => {
+            "make a server part of a cluster".to_owned()
+        }
+        _ if old.gateways.is_empty() != new.gateways.is_empty() => {
+            "add the first gateway".to_owned()
+        }
+        Some(domain) if old.domain != new.domain => {
+            format!(
+                "give it the JetStream domain {domain}, by which other regions reach its streams"
+            )
+        }
+        _ if old.accepts_leafs != new.accepts_leafs => "open a port for leaf links".to_owned(),
+        _ => "change the subjects that a leaf link carries".to_owned(),
+    };
+    let restarts = match old.members.len() {
+        1 => format!("The server of {cluster} restarts"),
+        _ => format!("The servers of {cluster} restart, one after the other"),
+    };
+    Consequence::note(format!("{restarts}: a reload cannot {change}."))
+}

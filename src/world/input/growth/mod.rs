@@ -1,0 +1,103 @@
+//! The growth of a running world: its topology changes, new servers start, and the others get the
+//! configuration that follows from it. Those that must restart for that do so one after the other.
+
+mod consequences;
+mod plan;
+
+use std::sync::Arc;
+
+use crate::kernel::{EventId, ProcId, ProcState, Span};
+use crate::world::{Configure, Growth, NodeInput, World};
+
+use super::InputError;
+
+pub use consequences::Consequence;
+
+/// The time between the restarts of two servers of a meta group: enough for the first to start and catch up.
+const STAGGER: Span = Span::secs(2);
+
+impl World {
+    /// Changes the topology, and returns the last event.
+    pub(super) fn grow(&mut self, growth: &Growth) -> Result<EventId, InputError> {
+        let topology = self.grown(growth)?;
+        let first_new = self.sim.slots().len() as u32;
+        if let Growth::Retire { server } = growth {
+            self.retire(self.find("server", server)?);
+        }
+        self.topology = Arc::new(topology);
+        self.start_new_servers();
+        if let Growth::AddLink { link } = growth {
+            self.prepare_cluster_link(link, |_, _| true);
+        }
+        if let Growth::AddServer { .. } = growth {
+            self.link_like_neighbours(ProcId(first_new));
+        }
+        for cluster in 0..self.topology.clusters.len() {
+            for (n, server) in self.processes_of(cluster).enumerate() {
+                self.configure((cluster, n), server, growth, server.0 >= first_new);
+            }
+        }
+        if let Some(console) = growth.console().filter(|new| self.process(&new.name).is_none()) {
+            Arc::make_mut(&mut self.topology).clients.push(console.clone());
+            self.add_client(&console);
+        }
+        Ok(EventId(self.sim.trace().len().saturating_sub(1)))
+    }
+
+    /// Gives a server its configuration file, if that is new. `place` is its place in the topology.
+    fn configure(&mut self, place: (usize, usize), process: ProcId, growth: &Growth, is_new: bool) {
+        let (Some(server), Some(file)) =
+            (self.server(process), self.server_config(place.0, place.1))
+        else {
+            return;
+        };
+        if !is_new && *server.config_file() == file {
+            return;
+        }
+        // One that is down reads the file when it starts, and one that awaits a restart has its turn already.
+        let restarts = self.sim.state(process) != Some(ProcState::Down)
+            && !server.awaits_restart()
+            && server.config().needs_restart_for(&file);
+        let (now, jetstream) = (self.now(), self.jetstream_of(process));
+        let restart_in = restarts.then(|| {
+            let turn = Arc::make_mut(&mut self.next_restarts).entry(jetstream).or_insert(now);
+            let at = now.max(*turn);
+            *turn = at + STAGGER;
+            at.since(now)
+        });
+        let configure = Configure { growth: growth.clone(), file: Arc::new(file), restart_in };
+        self.sim.input(process, NodeInput::Configure(Arc::new(configure)));
+    }
+
+    /// Takes a server out of the world. Its process stays, so that the events it had keep their names.
+    fn retire(&mut self, server: ProcId) {
+        let own = self
+            .sim
+            .links()
+            .filter(|((a, b), link)| [*a, *b].contains(&server) && link.is_faulty());
+        for (a, b) in own.map(|(ends, _)| ends).collect::<Vec<_>>() {
+            self.sim.heal(a, b);
+        }
+        let name = self.name(server).to_owned();
+        Arc::make_mut(&mut self.names).remove(name.as_str());
+        for members in Arc::make_mut(&mut self.members) {
+            members.retain(|member| *member != server);
+        }
+        Arc::make_mut(&mut self.retired).push(server);
+        self.sim.remove(server);
+    }
+
+    /// Gives a new server what the links of all other servers of its cluster have in common: it is as far
+    /// from a client or another region as they are, and as cut off.
+    fn link_like_neighbours(&mut self, new: ProcId) {
+        let Some(cluster) = self.cluster_of(new) else { return };
+        let servers: Vec<ProcId> = self.processes_of(cluster).collect();
+        let is_linked =
+            |other: &ProcId| servers.iter().any(|near| self.sim.link(*near, *other).is_some());
+        let others = self.processes().map(|(id, _)| id).filter(is_linked);
+        let others = others.filter(|id| !servers.contains(id) && !self.is_removed(*id));
+        for other in others.collect::<Vec<_>>() {
+            self.link_across(new, cluster, other);
+        }
+    }
+}

@@ -1,0 +1,161 @@
+//! The topology that a growth leads to, or the reason why it is not possible. Nothing changes here.
+
+use crate::kernel::{ProcId, ProcState};
+use crate::world::input::InputError;
+use crate::world::input::validate::of_kind;
+use crate::world::topology::MAX_SERVERS;
+use crate::world::{Cluster, ClusterLink, Growth, LinkKind, Topology, TopologyError, World};
+
+impl World {
+    /// Returns the topology after a growth.
+    pub(in crate::world::input) fn grown(&self, growth: &Growth) -> Result<Topology, InputError> {
+        // The setup is over, and may name clients that are gone. Clients are checked when they are added.
+        let mut topology =
+            Topology { clients: Vec::new(), setup: Vec::new(), ..(*self.topology).clone() };
+        let mut clients = self.topology.clients.clone();
+        match growth {
+            Growth::AddRegion { name, servers, link } => {
+                self.plan_region(&mut topology, name, *servers, link.as_ref())?;
+            }
+            Growth::AddServer { cluster } => {
+                let at = self.find_cluster(cluster)?;
+                let name = self.free_server_names(Some(at)).next().unwrap_or_default();
+                let cluster = &mut topology.clusters[at];
+                // It is set up like the others, but tags describe a single machine.
+                if let Some(mut settings) = cluster.settings.values().next().cloned() {
+                    settings.tags.clear();
+                    cluster.settings.insert(name.clone(), settings);
+                }
+                cluster.servers.push(name);
+            }
+            Growth::AddLink { link } if link.kind == LinkKind::Gateway => {
+                return Err(InputError::Growth(
+                    "a gateway can only come with a new region: a running one has a JetStream already, and \
+                     real servers never merge two meta groups. Use a leaf link, or add a region by gateway \
+                     and copy the streams to it"
+                        .to_owned(),
+                ));
+            }
+            Growth::AddLink { link } => self.plan_leaf_link(&mut topology, link),
+            Growth::Deny { a, b, subjects } => {
+                self.find_cluster(a)?;
+                self.find_cluster(b)?;
+                let mut leaf_links =
+                    topology.links.iter_mut().filter(|link| link.kind == LinkKind::Leaf);
+                let link =
+                    leaf_links.find(|link| [(a, b), (b, a)].contains(&(&link.from, &link.to)));
+                let link = link.ok_or_else(|| {
+                    InputError::Growth(format!(
+                        "there is no leaf link between {a} and {b}; 'topology' lists the links"
+                    ))
+                })?;
+                link.deny_imports.clone_from(subjects);
+                link.deny_exports.clone_from(subjects);
+            }
+            Growth::Retire { server } => {
+                let (at, name) = self.retiring(server)?;
+                let cluster = &mut topology.clusters[at];
+                cluster.servers.retain(|known| known != name);
+                cluster.settings.remove(name);
+                for client in clients.iter_mut().filter(|client| client.cluster == cluster.name) {
+                    client.server.take_if(|first| first == name);
+                }
+            }
+        }
+        topology.validate()?;
+        if let Some(console) = growth.console() {
+            topology.check_new_client(&console)?;
+        }
+        Ok(Topology { clients, setup: self.topology.setup.clone(), ..topology })
+    }
+
+    fn plan_region(
+        &self,
+        topology: &mut Topology,
+        name: &str,
+        servers: usize,
+        link: Option<&ClusterLink>,
+    ) -> Result<(), InputError> {
+        // Checked before the servers are named, as the names of so many may not fit in memory.
+        if servers > MAX_SERVERS {
+            return Err(TopologyError::ServerCount { cluster: name.to_owned(), servers }.into());
+        }
+        if self.process(name).is_some() {
+            return Err(InputError::Growth(format!(
+                "{name} is the name of an app; choose another"
+            )));
+        }
+        if let Some(link) = link.filter(|link| link.from != name) {
+            return Err(InputError::Growth(format!(
+                "the link of {name} begins there, not at {}",
+                link.from
+            )));
+        }
+        let gateway = link.filter(|link| link.kind == LinkKind::Gateway);
+        let joined = gateway.map(|link| self.find_cluster(&link.to)).transpose()?;
+        let servers = self.free_server_names(joined).take(servers).collect();
+        let domain =
+            joined.map_or_else(|| Some(name.to_owned()), |at| topology.clusters[at].domain.clone());
+        topology.clusters.push(Cluster { domain, ..Cluster::of(name.to_owned(), servers) });
+        if let Some(link) = gateway {
+            topology.links.push(link.clone());
+            topology.join_super_cluster(name, &link.to, link.link);
+        } else if let Some(link) = link {
+            self.plan_leaf_link(topology, link);
+        }
+        Ok(())
+    }
+
+    /// Adds a leaf link. Over it, the streams of a JetStream can only be reached through its domain, so each
+    /// end that has none gets the name of its first cluster as one.
+    fn plan_leaf_link(&self, topology: &mut Topology, link: &ClusterLink) {
+        let before = &self.topology;
+        let ends =
+            [&link.from, &link.to].map(|end| Some(before.jetstream_of(self.cluster_index(end)?)));
+        for (at, cluster) in topology.clusters.iter_mut().enumerate() {
+            let jetstream = before.jetstream_of(at);
+            if ends.contains(&Some(jetstream)) && cluster.domain.is_none() {
+                cluster.domain = before.clusters.get(jetstream).map(|first| first.name.clone());
+            }
+        }
+        topology.links.push(link.clone());
+    }
+
+    /// Returns the names `n1`, `n2` … that no server has or had in the JetStream of a cluster, if any.
+    fn free_server_names(&self, cluster: Option<usize>) -> impl Iterator<Item = String> {
+        let jetstream = cluster.map(|at| self.topology.jetstream_of(at));
+        let is_there =
+            |id: &ProcId| self.server(*id).is_some() && Some(self.jetstream_of(*id)) == jetstream;
+        let all = self.processes().map(|(id, _)| id).filter(is_there);
+        let taken: Vec<&str> = all.map(|id| self.short_name(id)).collect();
+        (1..).map(|n| format!("n{n}")).filter(move |name| !taken.contains(&name.as_str()))
+    }
+
+    /// Returns the cluster and the short name of a server that can be retired now.
+    fn retiring(&self, name: &str) -> Result<(usize, &str), InputError> {
+        let process = self.find("server", name)?;
+        let at = of_kind(name, "server", self.server(process).and(self.cluster_of(process)))?;
+        let refuse =
+            |why: &str| Err(InputError::Growth(format!("{name} cannot be retired: {why}")));
+        if self.sim.state(process) != Some(ProcState::Down) || self.sim.will_start(process) {
+            return refuse("it is not dead. Kill it or shut it down first");
+        }
+        if self.processes_of(at).count() == 1 {
+            return refuse("it is the only server of its cluster");
+        }
+        let runs = |id: &ProcId| self.sim.state(*id) == Some(ProcState::Up);
+        let metas = self.peers_of(at).filter(runs).filter_map(|id| self.server(id)?.meta());
+        let mut leaders = metas.filter(|meta| meta.is_established());
+        let can_commit = leaders.any(|meta| {
+            let running = meta.peers().iter().map(|id| ProcId(*id)).filter(runs);
+            2 * running.count() > meta.peers().len()
+        });
+        if !can_commit {
+            return refuse(
+                "that takes a meta leader, and so a majority of the servers, the dead ones counted. \
+                 Wait for the election, or start more of them",
+            );
+        }
+        Ok((at, self.short_name(process)))
+    }
+}

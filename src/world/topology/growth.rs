@@ -1,0 +1,75 @@
+//! A change of the topology while its world runs, as data.
+
+use serde::{Deserialize, Serialize};
+
+use super::{ClientSpec, ClusterLink, LinkKind};
+
+/// A change of the topology of a running world.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "change", rename_all = "snake_case")]
+pub enum Growth {
+    /// A new cluster starts, with a console of its own.
+    AddRegion {
+        /// Its name, which is also that of its JetStream domain if it has one of its own.
+        name: String,
+        /// The number of its servers.
+        servers: usize,
+        /// The link from it to another cluster.
+        link: Option<ClusterLink>,
+    },
+    /// A new server joins a cluster.
+    AddServer {
+        /// The cluster.
+        cluster: String,
+    },
+    /// Two clusters are linked.
+    AddLink {
+        /// The link.
+        link: ClusterLink,
+    },
+    /// A leaf link gets another list of subjects that it carries in neither direction.
+    Deny {
+        /// The cluster at one end.
+        a: String,
+        /// The cluster at the other.
+        b: String,
+        /// The subjects; without any, the link carries all.
+        subjects: Vec<String>,
+    },
+    /// A dead server is removed from its meta group for good, as by `$JS.API.SERVER.REMOVE`.
+    Retire {
+        /// The server, as `cluster/server`.
+        server: String,
+    },
+}
+
+impl Growth {
+    /// Returns the console that comes with it, if one does.
+    pub fn console(&self) -> Option<ClientSpec> {
+        let Self::AddRegion { name, .. } = self else { return None };
+        Some(ClientSpec::console_of(name))
+    }
+
+    /// Returns it in a few words: "us-east gets another server".
+    pub fn sentence(&self) -> String {
+        let by = |link: &ClusterLink| match link.kind {
+            LinkKind::Leaf => format!("a leaf link to {}", link.to),
+            LinkKind::Gateway => format!("a gateway to {}", link.to),
+        };
+        match self {
+            Self::AddRegion { name, link: None, .. } => format!("the region {name} starts"),
+            Self::AddRegion { name, link: Some(link), .. } => {
+                format!("the region {name} starts, with {}", by(link))
+            }
+            Self::AddServer { cluster } => format!("{cluster} gets another server"),
+            Self::AddLink { link } => format!("{} gets {}", link.from, by(link)),
+            Self::Deny { a, b, subjects } if subjects.is_empty() => {
+                format!("the leaf link {a} – {b} is to carry all subjects")
+            }
+            Self::Deny { a, b, subjects } => {
+                format!("the leaf link {a} – {b} is not to carry {}", subjects.join(", "))
+            }
+            Self::Retire { server } => format!("{server} is retired"),
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! Worlds that grow during their faults: they get regions and servers, deny subjects and retire servers.
+
+use windtunnel::kernel::{LinkSpec, ProcId};
+use windtunnel::world::faults::CRASH;
+use windtunnel::world::{Cluster, ClusterLink, Growth, Input};
+
+use crate::plan::Plan;
+use crate::recount;
+use crate::seeds::{run_all, seeds};
+use crate::storm::Storm;
+
+/// The number of seeds that the test command runs.
+const SEEDS: u64 = 12;
+
+/// The beginning of the names of new regions.
+const NEW: &str = "new";
+
+impl Storm {
+    /// Grows the world now and then; otherwise publishes or injects a fault.
+    fn act_or_grow(&mut self) {
+        let clusters = self.plan.topology.clusters.clone();
+        let cluster = self.one_of(&clusters);
+        match self.rng.below(24) {
+            0 | 6 => self.add_region(&cluster),
+            // A lone server would lose its streams.
+            1..=2 if cluster.servers.len() > 1 => {
+                // Or it would take over a bad link for good.
+                self.mend_links();
+                self.grow(Growth::AddServer { cluster: cluster.name });
+            }
+            3 => self.deny(),
+            4..=5 => self.retire(),
+            _ => self.act(),
+        }
+    }
+
+    fn grow(&mut self, growth: Growth) {
+        self.apply_input(Input::Grow(growth));
+        let world = &self.cluster.world;
+        self.servers = world.servers().map(|(id, ..)| world.name(id).to_owned()).collect();
+        self.plan.topology.clusters.clone_from(&world.topology().clusters);
+        self.plan.topology.links.clone_from(&world.topology().links);
+    }
+
+    fn add_region(&mut self, to: &Cluster) {
+        let name = format!("{NEW}{}", self.plan.topology.clusters.len());
+        let home = vec!["home.>".to_owned()];
+        // A lone server would lose its streams by a gateway, and a leaf cannot have one.
+        let link = if to.name == "c1" && to.servers.len() > 1 && self.rng.below(3) > 0 {
+            ClusterLink::gateway(&name, &to.name)
+        } else {
+            ClusterLink {
+                deny_imports: home.clone(),
+                deny_exports: home,
+                ..ClusterLink::leaf(&name, &to.name)
+            }
+        };
+        let link = Some(ClusterLink { link: LinkSpec::latency(self.span(&[5, 80])), ..link });
+        let servers = self.one_of(&[1, 2, 3]);
+        self.grow(Growth::AddRegion { name, servers, link });
+    }
+
+    /// Denies one more subject, which nobody uses: only the restarts have an effect.
+    fn deny(&mut self) {
+        let links = self.plan.topology.links.clone();
+        if !links.is_empty() {
+            let ClusterLink { from: a, to: b, deny_imports: mut subjects, .. } =
+                self.one_of(&links);
+            subjects.push(format!("unused.{}", subjects.len()));
+            self.grow(Growth::Deny { a, b, subjects });
+        }
+    }
+
+    /// Kills and retires a server that has nothing alone, while no other one is being replaced.
+    fn retire(&mut self) {
+        let world = &self.cluster.world;
+        let is_needed = |id: ProcId| {
+            let mut streams =
+                world.servers().flat_map(|(.., server)| server.assignments().streams());
+            streams.any(|(_, stream)| {
+                stream.desired.is_some()
+                    || stream.peers.iter().any(|peer| world.is_removed(*peer))
+                    || stream.peers.contains(&id) && stream.peers.len() < 3
+            })
+        };
+        let spare = world
+            .servers()
+            .filter(|(id, _, server)| server.config_file().members.len() > 3 && !is_needed(*id));
+        let spare: Vec<String> = spare.map(|(id, ..)| world.name(id).to_owned()).collect();
+        if !spare.is_empty() {
+            let server = self.one_of(&spare);
+            self.apply_input(CRASH.at(server.clone()));
+            self.grow(Growth::Retire { server });
+        }
+    }
+
+    /// Gives each new region a mirror of a stream of the first.
+    fn mirror_in_new_regions(&mut self) {
+        let names = self.plan.topology.clusters.iter().map(|cluster| cluster.name.clone());
+        for name in names.filter(|name| name.starts_with(NEW)).collect::<Vec<_>>() {
+            let mirror = match self.plan.topology.has_gateway(&name, "c1") {
+                true => r#""mirror":{"name":"ORDERS-c1"}"#,
+                false => r#""mirror":{"name":"ORDERS-c1","external":{"api":"$JS.c1.API"}}"#,
+            };
+            let config = format!(r#"{{"name":"MIRROR-{name}",{mirror}}}"#);
+            self.ask(&format!("cli-{name}"), &format!("STREAM.CREATE.MIRROR-{name}"), &config);
+        }
+    }
+}
+
+#[test]
+fn every_world_that_grows_survives_its_faults() {
+    let begin = |seed| {
+        Storm::new(Plan {
+            act: Storm::act_or_grow,
+            once_healed: Storm::mirror_in_new_regions,
+            ..Plan::random(seed)
+        })
+    };
+    let seeds = seeds(0..SEEDS, &[]);
+    let grown = run_all(&seeds, begin, |storm| {
+        storm.run()?;
+        let world = &storm.cluster.world;
+        recount::check(world, false);
+        for (id, _, server) in world.servers() {
+            let voters = server
+                .meta()
+                .map(|meta| meta.peers().iter().map(|id| ProcId(*id)).collect::<Vec<_>>());
+            let mut servers: Vec<ProcId> = server.config().peers().map(|(id, _)| *id).collect();
+            servers.sort();
+            assert!(
+                voters.is_none_or(|voters| voters == servers),
+                "the meta group of {}",
+                world.name(id)
+            );
+        }
+        let has_mirror =
+            world.streams().iter().any(|view| view.name.starts_with(&format!("MIRROR-{NEW}")));
+        let has_retired = world.servers().any(|(.., server)| !server.config().retired.is_empty());
+        Ok([has_mirror, has_retired])
+    });
+    // Growth that never happens would prove nothing.
+    let has_happened = |n: usize| grown.iter().any(|world| world[n]);
+    assert!((seeds.len() as u64) < SEEDS || has_happened(0) && has_happened(1), "{grown:?}");
+}
