@@ -4,7 +4,7 @@
 //! mean is in `arguments`; the fields' names, helps and checks are those of the console's commands.
 
 use crate::console::commands::LEAF_OR_GATEWAY;
-use crate::console::{Form, console_for, facts};
+use crate::console::{Form, console_for, facts, is_running};
 use crate::world::World;
 use crate::world::bucket::{BucketKind, SubjectKind};
 
@@ -394,8 +394,9 @@ fn regions(
         }
         SOURCE => selected.aggregate().map_or_else(|| selected.elsewhere(), |view| view.cluster),
         MIRROR | MIRROR_BUCKET => selected.elsewhere(),
-        line if action.on == AppliesTo::Cluster && sends(line) => selected.place(),
-        _ => return None,
+        line if action.on != AppliesTo::Cluster || !sends(line) => return None,
+        _ if is_running(world, selected.place()) => selected.place(),
+        _ => selected.elsewhere(),
     };
     Some((all, chosen))
 }

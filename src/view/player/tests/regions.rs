@@ -163,7 +163,7 @@ fn a_form_asks_for_the_region_and_fits_itself_to_it() {
 
 #[test]
 fn an_aggregate_shows_that_a_publish_is_stored_twice_and_either_cure_ends_that() {
-    for cure in ["Change subjects"] {
+    for cure in ["Keep orders.> off the link", "Change subjects"] {
         let mut user = User::with_three_regions();
         let (us, eu) = (stream(US, "ORDERS"), stream(EU, "ORDERS"));
         assert_eq!(user.reads(&us), "");
@@ -321,4 +321,38 @@ fn in_a_super_cluster_an_offline_origin_is_fenced_from_another_region() {
     user.does(&mirror, "Publish", &[]);
     assert_eq!(user.finds_in(EU, "ORDERS-COPY"), ["orders.new"; 2]);
     says(&user.reads(&mirror), "It is fenced.");
+}
+
+#[test]
+fn a_bucket_is_promoted_beside_its_origin() {
+    let mut user = User(player());
+    let (origin, mirror) = (stream(US, "KV_settings"), stream(US, "KV_settings-copy"));
+    user.does(&Entity::Cluster(US), "Create bucket", &[]);
+    user.does(&origin, "Put", &[]);
+    user.does(&origin, "Mirror", &[]);
+    user.waits(2);
+    user.does(&mirror, "Promote", &[]);
+    user.waits(2);
+    assert_eq!(user.enters("nats kv get settings-copy db.host --raw").0, "db-1");
+}
+
+#[test]
+fn one_order_grows_a_mirror_and_an_aggregate_and_outlives_its_first_region() {
+    let mut user = User(player());
+    let (first, orders) = (Entity::Cluster(US), stream(US, "ORDERS"));
+    let mirror = stream(EU, "ORDERS-COPY");
+    for _ in 0..2 {
+        user.does(&first, "Add region", &[("Servers", "1")]);
+    }
+    user.does(&orders, "Mirror", &[]);
+    user.does(&orders, "Use as source", &[(REGION, "ap-south")]);
+    user.publishes("checkout", 1);
+    user.waits(2);
+    assert_eq!(user.finds_in(AP, "ALL"), ["us-east.orders.new"]);
+
+    user.enters("fault dark us-east");
+    user.does(&mirror, "Promote", &[]);
+    // The menu Add does not offer the dark region first.
+    says(&user.does(&first, "Publish", &[]), "cli-eu-west> nats pub orders.new");
+    assert_eq!(user.finds_in(EU, "ORDERS-COPY").len(), 2);
 }
