@@ -195,9 +195,10 @@ impl Connection {
         from: ConnId,
         info: &ServerInfo,
     ) -> bool {
-        for server in &info.servers {
+        let cluster: Vec<ProcId> = info.servers.iter().copied().map(ProcId).collect();
+        for server in &cluster {
             if !self.config.servers.contains(server) {
-                self.learn(*server, &info.servers);
+                self.learn(*server, &cluster);
             }
         }
         let Status::Connecting { conn, server, timeout } = self.status else { return false };

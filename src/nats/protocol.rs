@@ -7,7 +7,6 @@ use std::sync::Arc;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use super::{Message, Subject};
-use crate::kernel::ProcId;
 use crate::nats::go_json::is_default;
 
 /// A subscription's id, chosen by the client and unique on its connection.
@@ -253,9 +252,9 @@ pub struct ServerInfo {
     /// The addresses of the cluster's servers, to which a client may connect as well.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub connect_urls: Vec<String>,
-    /// The processes of the cluster's servers, which stand for `connect_urls` inside a simulation.
+    /// The same inside a simulation, where a server's address is a number.
     #[serde(skip)]
-    pub servers: Vec<ProcId>,
+    pub servers: Vec<u32>,
     /// The addresses for WebSockets.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ws_connect_urls: Vec<String>,

@@ -195,7 +195,7 @@ impl Clients {
             cluster: config.is_clustered().then(|| config.cluster.to_string()),
             domain: config.domain.as_ref().map(ToString::to_string),
             api_lvl: API_LEVEL.into(),
-            servers: config.members.iter().map(|(id, _)| *id).collect(),
+            servers: config.members.iter().map(|(id, _)| id.0).collect(),
             ..ServerInfo::default()
         }
     }
