@@ -1,4 +1,4 @@
-//! `app move`: an application moves to another region, gets one to fall back on, or works for another consumer.
+//! `app move`: an app moves to another region, gets one to fall back on, or works for another consumer.
 
 use crate::world::{Input, World};
 

@@ -147,8 +147,8 @@ fn flushed(view: StageContext<'_>, owner: &StreamView<'_>) -> Option<u64> {
     on_disks.map(|(last, unsynced)| last.saturating_sub(unsynced)).max().filter(|seq| *seq > 0)
 }
 
-/// Returns a text for the room after the last cell: how many are lost, or else the words for those that differ
-/// from another stream, or else how many are only in memory.
+/// Returns a text for the room after the last cell: how many are lost, or else the words for those that
+/// differ from another stream, or else how many are only in memory.
 pub(super) fn remark(cells: &[Cell], rect: Rect, differing: Option<&String>) -> Option<Label> {
     let last = cells.last()?;
     let of_kind = |kind: CellKind, words: &str, tone: Token| {

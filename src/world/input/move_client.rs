@@ -1,4 +1,4 @@
-//! Clients and regions: a client runs in one cluster's region, its *home*, and may know the servers of others.
+//! A client runs in the region of one cluster, its *home*, and may know the servers of others.
 //!
 //! Its links to those cross the same distance as the links between the regions' servers, and share their
 //! faults.

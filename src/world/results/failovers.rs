@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::stream::Stream;
+use crate::jetstream::stream::{Promotion, Stream};
 use crate::kernel::Time;
 use crate::nats::api::StreamSource;
 use crate::nats::subject::matches;
@@ -118,13 +118,16 @@ impl Failovers {
         own.map(|failover| &failover.origin)
     }
 
-    /// Records that a replica of a stream is no longer this mirror, if it is the first one.
-    pub(super) fn promote(
+    /// Reads a replica that has a new configuration, in case it is the first of a mirror to be promoted.
+    pub(super) fn read_config(
         &mut self,
         (world, messages, placements): (&World, &mut Messages, &Placements),
-        (promoted, stream): (StreamKey, &Stream),
-        mirror: &StreamSource,
+        promoted: StreamKey,
+        stream: &Stream,
     ) {
+        let Some(Promotion { origin: mirror, seq: shared, .. }) = stream.promotion() else {
+            return;
+        };
         let created = Some(stream.created());
         let is_known =
             self.0.iter().any(|one| one.promoted == promoted && one.created[1] == created);
@@ -133,7 +136,7 @@ impl Failovers {
             return;
         };
         let origin: StreamKey = (jetstream, mirror.name.as_str().into());
-        let (shared, moment) = (stream.store().last_seq(), Moment::of(world));
+        let (shared, moment) = (*shared, Moment::of(world));
         // The record, not the origin, says what is missing: the origin's disks may be lost.
         for (id, message) in placements.after(&origin, shared) {
             let is_missing = messages.get(message).is_some_and(|message| {

@@ -71,8 +71,8 @@ pub struct Results {
 /// A message that is part of a count.
 #[derive(Debug, Clone, Copy)]
 pub struct Entry<'a> {
-    /// The moment at which it became part of the count. For one that is lost, unreachable or differs, that of its
-    /// ack.
+    /// The moment at which it became part of the count. For one that is lost, unreachable or differs, that of
+    /// its ack.
     pub moment: Moment,
     /// The message.
     pub message: &'a TrackedMessage,

@@ -168,14 +168,10 @@ impl Record {
         | server::Note::StreamDeleted { stream, .. } = note
         {
             let assigned = world.server(server).and_then(|server| server.assignments().get(stream));
-            let config = assigned.map(|assigned| &assigned.config);
-            let before = self.publishes.subjects.set(key(stream), config);
-            if let Some(mirror) = before.as_ref().and_then(|before| before.mirror.as_ref())
-                && let Some(hosted) = world.server(server).and_then(|server| server.stream(stream))
-                && hosted.stream.config().mirror.is_none()
-            {
+            self.publishes.subjects.set(key(stream), assigned.map(|assigned| &assigned.config));
+            if let Some(hosted) = world.server(server).and_then(|server| server.stream(stream)) {
                 let record = (world, &mut self.messages, &self.placements);
-                self.failovers.promote(record, (key(stream), &hosted.stream), mirror);
+                self.failovers.read_config(record, key(stream), &hosted.stream);
             }
         }
         match note {

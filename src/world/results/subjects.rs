@@ -14,17 +14,13 @@ use super::messages::StreamKey;
 pub(super) struct Subjects(Arc<BTreeMap<StreamKey, Arc<StreamConfig>>>);
 
 impl Subjects {
-    /// Records the configuration of a stream; `None` if it is deleted. Returns the one before.
-    pub(super) fn set(
-        &mut self,
-        stream: StreamKey,
-        config: Option<&Arc<StreamConfig>>,
-    ) -> Option<Arc<StreamConfig>> {
+    /// Records the configuration of a stream; `None` if it is deleted.
+    pub(super) fn set(&mut self, stream: StreamKey, config: Option<&Arc<StreamConfig>>) {
         let streams = Arc::make_mut(&mut self.0);
         match config {
             Some(config) => streams.insert(stream, Arc::clone(config)),
             None => streams.remove(&stream),
-        }
+        };
     }
 
     /// Returns the stream that a subject belongs to; the one in this cluster if there are several.

@@ -1,4 +1,4 @@
-//! Workers that continue on a mirror. Consumers are not mirrored, so the new one knows nothing of the old one's
+//! Workers that continue on a mirror. Consumers are not mirrored, so the new one does not know the old one's
 //! acks: it delivers messages that are done, or starts after some that are not.
 //!
 //! The consumers that take over from each other are a *team*. A consumer joins the team of another

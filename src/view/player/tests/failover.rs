@@ -60,8 +60,8 @@ fn marked(world: &World) -> Vec<Vec<u64>> {
     stage.tapes.iter().map(seqs).collect()
 }
 
-/// Returns a world in which the mirror has the orders 1 to 3 of 5, its origin is down, and it is promoted. The
-/// worker has finished this many.
+/// Returns a world in which the mirror has the orders 1 to 3 of 5, its origin is down, and it is promoted.
+/// The worker has finished this many.
 fn promoted(finished: u64) -> World {
     let mut world = small();
     let off = "app set mailer running off";
@@ -213,11 +213,10 @@ fn marks_and_counts_follow_fencing_recovering_and_failing_back() {
     assert_eq!((counts(&world), marked(&world)), ([0, 2, 0, 0], vec![vec![4, 5]; 2]));
     assert_eq!(world.duplicates()[0].seqs, [6, 9]);
 
-    let own = r#"'{"name":"ORDERS","subjects":["orders.>"]}'"#;
     typed(
         &mut world,
         &[
-            &format!("web> nats request '$JS.API.STREAM.UPDATE.ORDERS' {own}"),
+            "web> nats stream edit ORDERS --no-source -f",
             "stream rm ORDERS -f",
             r#"stream add ORDERS --mirror '{"name":"ORDERS","domain":"eu-west"}' --defaults"#,
             "web> nats stream edit ORDERS --subjects fenced.> -f",
@@ -235,7 +234,10 @@ fn marks_and_counts_follow_fencing_recovering_and_failing_back() {
 #[test]
 fn the_revisions_of_a_promoted_bucket_are_marked() {
     let mut world = small();
-    let own = r#"'{"name":"KV_config","subjects":["$KV.config.>"],"max_msgs_per_subject":5,"discard":"new","allow_direct":true,"allow_rollup_hdrs":true,"deny_delete":true}'"#;
+    let own = serde_json::json!({
+        "name": "KV_config", "subjects": ["$KV.config.>"], "max_msgs_per_subject": 5, "discard": "new",
+        "allow_direct": true, "allow_rollup_hdrs": true, "deny_delete": true,
+    });
     typed(
         &mut world,
         &[
@@ -243,7 +245,7 @@ fn the_revisions_of_a_promoted_bucket_are_marked() {
             "kv add config --history 5 --mirror config --mirror-domain us-east --js-domain eu-west",
             "kv put config host a",
             "fault cut us-east eu-west",
-            &format!("web> nats request '$JS.API.STREAM.UPDATE.KV_config' {own}"),
+            &format!("web> nats request '$JS.API.STREAM.UPDATE.KV_config' '{own}'"),
             "kv put config host b",
             "web> nats kv put config host c",
         ],
