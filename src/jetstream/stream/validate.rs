@@ -38,10 +38,12 @@ pub fn normalise(
     limits: Limits,
     known: ConfigLookup<'_>,
 ) -> Result<StreamConfig, ApiError> {
-    check_name(&request.config.name)?;
-    check_resources(&request.config, limits)?;
     let config = normalise_update(request, known)?;
     check_replicas(&config, limits)?;
+    // A name that is taken is refused for that.
+    if known(&config.name).is_none() {
+        check_resources(&config, limits)?;
+    }
     Ok(config)
 }
 

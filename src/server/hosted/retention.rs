@@ -62,9 +62,12 @@ impl LedStream<'_> {
             return;
         };
         let there = self.stream.store().iter_from(first).take_while(|m| m.seq <= last);
+        // An explicit ack counts even if the filter has changed since the delivery.
+        let is_explicit = released.consumer.config().ack_policy == AckPolicy::Explicit;
+        let is_its =
+            |message: &StoredMessage| is_explicit || released.consumer.matches(&message.subject);
         // A work queue may have a mirror beside its worker.
-        let unneeded = there
-            .filter(|message| released.consumer.matches(&message.subject) && !self.needs(message));
+        let unneeded = there.filter(|message| is_its(message) && !self.needs(message));
         self.remove(unneeded.map(|message| message.seq).collect(), effects);
     }
 

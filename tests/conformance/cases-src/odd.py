@@ -75,6 +75,8 @@ def _(c):
     c.stream("M", sources=[{"name": "S", "external": wrong}, {"name": ""}])
     c.note("the filters of a source may overlap, unless one contains the other")
     c.update("M", sources=[{"name": "S", "subject_transforms": both}])
+    for name, wrong_too in (("T", {"max_age": -1}), ("T", {"num_replicas": 2}), ("S", {}), ("T", {})):
+        c.stream(name, ["s.>"], max_bytes=2 ** 60, **wrong_too)
     c.update("S", ["s.>"], allow_msg_counter=True, subject_delete_marker_ttl=60 * sec)
     c.stream("T", ["t.*"], republish={"dest": "r.>"}, pedantic=True)
     c.stream("T", ["t.*"], republish={"dest": "t.>"}, placement={"preferred": "main-0"})

@@ -95,3 +95,19 @@ def _(c):
     holds(c, 1, consumers=2)
     c.api("CONSUMER.DELETE.Q.W")
     holds(c, 0, consumers=1)
+
+
+@case("ack-after-refilter", "consumers", "consumer")
+def _(c):
+    """A work queue gives up an acknowledged message, also if its worker has got another filter since the delivery."""
+    c.connect()
+    c.stream("Q", ["q.*"], retention="workqueue")
+    c.consumer("Q", "W", ack_policy="explicit", filter_subject="q.a")
+    c.req("q.a", "job")
+    c.sub("in", "in")
+    c.pull("in", "Q", "W", batch=1)
+    c.expect("in", capture=acks("job"))
+    c.consumer("Q", "W", ack_policy="explicit", filter_subject="q.b")
+    holds(c, 1, consumers=1)
+    c.ack("job")
+    holds(c, 0, consumers=1)

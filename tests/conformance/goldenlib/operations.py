@@ -24,6 +24,7 @@ class Operations(Moves):
         self.retention = self.r.choice(("limits", "interest", "workqueue"))
         self.replicas = self.r.randint(1, 3) if self.three else 1
         self.copied = None  # "mirror" or "sources"
+        self.was_copied = False
         self.ids = 0
         self.filters = dict(WORKERS) if self.retention == "workqueue" else {"D": WORKERS["D"]}
         self.answer = MOVING  # the mask for the answer to an update of a worker
@@ -83,9 +84,9 @@ class Operations(Moves):
                 call("look", "S." + name), call("look", "S")]
 
     def retain(self):
-        """Another retention or limit. A copy would go on with a consumer made for the old retention."""
+        """Another retention or limit. Not after a copy: its consumer is made for the old retention, and outlives it."""
         fields = {"max_msgs": self.r.choice((1, 3, -1))}
-        if not self.copied and self.retention != "workqueue" and self.chance(0.7):
+        if not self.was_copied and self.retention != "workqueue" and self.chance(0.7):
             self.retention = "limits" if self.retention == "interest" else "interest"
             fields = {"retention": self.retention}
         return [self.calm(), self.change("S", fields, mask=MOVING), call("sleep", 1000), *self.look()]
@@ -114,7 +115,7 @@ class Operations(Moves):
         if self.copied:
             out, self.copied = [self.calm()], None
             return out + [call("api", "STREAM.DELETE.M", conn=self.away), call("sleep", 1000)]
-        self.copied = self.r.choice(("mirror", "mirror", "sources"))
+        self.copied, self.was_copied = self.r.choice(("mirror", "mirror", "sources")), True
         config = {"name": "M", self.copied: self.origin() if self.copied == "mirror" else [self.origin()]}
         config.update(self.some({"retention": ["interest", "workqueue"], "storage": "memory", "max_msgs": [2]}, 0.15))
         if self.three:
