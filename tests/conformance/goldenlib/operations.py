@@ -118,13 +118,16 @@ class Operations(Moves):
         self.copied, self.was_copied = self.r.choice(("mirror", "mirror", "sources")), True
         config = {"name": "M", self.copied: self.origin() if self.copied == "mirror" else [self.origin()]}
         config.update(self.some({"retention": ["interest", "workqueue"], "storage": "memory", "max_msgs": [2]}, 0.15))
+        self.durable &= "storage" not in config
         if self.three:
             config["num_replicas"] = self.r.choice((1, 3))
         return [call("api", "STREAM.DELETE.M", conn=self.away),
                 call("api", "STREAM.CREATE.M", config, conn=self.away, mask=MOVING), call("sleep", 1000), *self.look()]
 
     def edit_copy(self):
-        fields = {self.copied: self.origin() if self.copied == "mirror" else [self.origin()]}
+        # not without a filter: a consumer that loses its own receives nothing (known.json)
+        origin = dict(self.origin(), filter_subject=self.r.choice(("s.a", "s.b", "s.*")))
+        fields = {self.copied: origin if self.copied == "mirror" else [origin]}
         edit = self.change("M", {"num_replicas": self.r.randint(1, 3)} if self.three and self.chance(0.6) else fields,
                            conn=self.away, mask=MOVING)
         purge = call("api", "STREAM.PURGE.M", conn=self.away)
@@ -184,9 +187,9 @@ class Operations(Moves):
         return out
 
     def restart(self):
-        """A server without a cluster stops and starts."""
+        """The only server of a region stops and starts."""
         self.can_fail = False
-        if not self.durable:
+        if not self.durable:  # what is in memory would be gone
             return self.read()
         self.answer = {"json": {"$any": True}}  # its state at the start (known.json)
         region = self.r.choice(self.regions)
@@ -235,7 +238,8 @@ class Gateways(Operations):
     kind, topologies = "gateways", (regions(us=1, eu=1), regions(us=1, eu=1, ap=1))
 
     def operations(self):
-        return super().operations() + [(self.move, 3), (self.ask_afar, 4), (self.place, 3)]
+        return super().operations() + [(self.move, 3), (self.ask_afar, 4), (self.place, 3),
+                                       (self.restart, 1.5 * self.can_fail)]
 
     def placement(self):
         region = self.r.choice(self.regions)
