@@ -128,8 +128,11 @@ class Operations(Moves):
         # not without a filter: a consumer that loses its own receives nothing (known.json)
         origin = dict(self.origin(), filter_subject=self.r.choice(("s.a", "s.b", "s.*")))
         fields = {self.copied: origin if self.copied == "mirror" else [origin]}
-        edit = self.change("M", {"num_replicas": self.r.randint(1, 3)} if self.three and self.chance(0.6) else fields,
-                           conn=self.away, mask=MOVING)
+        if self.three and self.chance(0.6):
+            fields = {"num_replicas": self.r.randint(1, 3)}
+        elif self.copied == "sources" and self.retention != "limits":
+            fields = {}  # with another filter, it would go on elsewhere (docs/simplified.md)
+        edit = self.change("M", fields, conn=self.away, mask=MOVING)
         purge = call("api", "STREAM.PURGE.M", conn=self.away)
         return [self.calm(), edit if self.chance(0.7) else purge, call("sleep", 2000), *self.look()]
 

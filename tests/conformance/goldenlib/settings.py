@@ -107,6 +107,8 @@ class Settings(Moves):
     def headers(self):
         # a stream with replicas can stop answering (known.json)
         without = ("Nats-Expected-Last-Msg-Id",) * self.three
+        if {"max_msg_size", "max_bytes"} & set(self.asked):  # here it counts towards them (docs/simplified.md)
+            without += ("Nats-Request-Info",)
         meant = {name: values for name, values in HEADERS.items()
                  if any(field in self.asked and name.startswith(prefix) for field, prefix in UNLOCKS.items())}
         return {**self.draw(meant, min(len(meant), self.r.randint(0, 2)), 0.2, HEADER_NEEDS),
