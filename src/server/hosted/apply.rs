@@ -241,11 +241,11 @@ impl HostedStream {
     }
 
     /// Records the messages that one with this `Nats-Rollup` has replaced. Without one, they were a schedule
-    /// that it has ended, of which consumers hear in no other way.
+    /// that it has ended, and for consumers that is a purge, too.
     fn replaced(&self, replaced: &Removed, rollup: Option<&str>, effects: &mut Effects) {
         self.removed(replaced.clone(), Removal::Rollup, effects);
-        if rollup.is_none() && !replaced.is_empty() {
-            effects.push(self.notify(StoreEvent::Removed(replaced.clone())));
+        if let (None, Some(schedule)) = (rollup, replaced.first()) {
+            effects.push(self.notify(StoreEvent::Purged(schedule.subject.to_string())));
         }
     }
 

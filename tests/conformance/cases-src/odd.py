@@ -31,6 +31,12 @@ def _(c):
         c.req("s.d", headers=batch(1, **first))
         c.req("s.c", headers=batch(2, **ending("s.d"), **{"Nats-Batch-Commit": "1"}))
     c.info("S", {"subjects_filter": ">"})
+    c.note("for a consumer, the end of a schedule is a purge")
+    c.stream("U", ["u.*"], allow_msg_schedules=True)
+    c.consumer("U", "C", ack_policy="explicit")
+    c.req("u.a", headers=dict(YEARLY, **{"Nats-Schedule-Target": "u.z"}))
+    c.req("u.b", headers=ending("u.a"))
+    c.cinfo("U", "C")
 
 
 @case("odd-headers", "streams", "stream")
