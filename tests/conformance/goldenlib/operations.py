@@ -118,6 +118,7 @@ class Operations(Moves):
         self.copied, self.was_copied = self.r.choice(("mirror", "mirror", "sources")), True
         config = {"name": "M", self.copied: self.origin() if self.copied == "mirror" else [self.origin()]}
         config.update(self.some({"retention": ["interest", "workqueue"], "storage": "memory", "max_msgs": [2]}, 0.15))
+        self.copy_keeps = "retention" not in config
         self.durable &= "storage" not in config
         if self.three:
             config["num_replicas"] = self.r.choice((1, 3))
@@ -130,7 +131,7 @@ class Operations(Moves):
         fields = {self.copied: origin if self.copied == "mirror" else [origin]}
         if self.three and self.chance(0.6):
             fields = {"num_replicas": self.r.randint(1, 3)}
-        elif self.copied == "sources" and self.retention != "limits":
+        elif self.copied == "sources" and (self.retention != "limits" or not self.copy_keeps):
             fields = {}  # with another filter, it would go on elsewhere (docs/simplified.md)
         edit = self.change("M", fields, conn=self.away, mask=MOVING)
         purge = call("api", "STREAM.PURGE.M", conn=self.away)

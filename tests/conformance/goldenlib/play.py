@@ -43,8 +43,10 @@ class Player(Recorder):
         if isinstance(v, str) and (many := VIOLATED_RE.match(v)):
             return {"$pattern": many.group(1) + "{any}"}  # in the order of a hash map
         out = super().norm(v, key, parent)
-        if key == "alternates" and isinstance(v, list) and len({one["cluster"] for one in v}) < len(v):
-            return {"$unordered": out}  # equally near
+        if key == "alternates" and isinstance(v, list):
+            # they may be equally near: in the same cluster, or both away from the client
+            if len({one["cluster"] for one in v}) < len(v) or len(self.source["topology"]["clusters"]) > 2:
+                return {"$unordered": out}
         if key == "state" and isinstance(v, dict) and v.get("deleted") == [0]:
             # the real server says so of an empty stream (known.json); that is no reason to end a history
             out.update(deleted={"$optional": out["deleted"]}, num_deleted={"$optional": out["num_deleted"]})
