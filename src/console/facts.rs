@@ -18,7 +18,7 @@ pub struct Facts {
     pub clusters: Vec<String>,
     /// The servers.
     pub servers: Vec<ServerFacts>,
-    /// The meta groups that have a leader, one a cluster.
+    /// The meta groups that have a leader, one for each JetStream.
     pub metas: Vec<MetaFacts>,
     /// The streams.
     pub streams: Vec<StreamFacts>,
@@ -107,6 +107,12 @@ pub struct ServerFacts {
     pub subscriptions: u64,
     /// The number of its routes, to other servers of its cluster.
     pub routes: u64,
+    /// The number of gateway connections that it has dialled.
+    pub gateways_out: u64,
+    /// The number of gateway connections that it has accepted.
+    pub gateways_in: u64,
+    /// Its meta group, as the index of that group's first cluster.
+    pub meta_group: usize,
     /// The time since it started.
     pub uptime: Span,
     /// The streams of which it has a replica, with a star after those it leads.
@@ -134,10 +140,12 @@ pub struct ConnectionFacts {
     pub subscriptions: u64,
 }
 
-/// The servers of a cluster as the leader of its meta group sees them.
+/// The servers of a cluster or super-cluster as the leader of their meta group sees them.
 #[derive(Debug, Clone, Default)]
 pub struct MetaFacts {
-    /// The cluster.
+    /// The group, as the index of its first cluster.
+    pub group: usize,
+    /// The cluster of the leader.
     pub cluster: String,
     /// Its servers.
     pub peers: Vec<MetaPeerFacts>,

@@ -17,8 +17,10 @@ pub fn new_app(
     cluster: usize,
     selected: Option<&str>,
 ) -> Option<ClientSpec> {
-    let streams: Vec<StreamView<'_>> =
-        world.streams().into_iter().filter(|stream| stream.cluster == cluster).collect();
+    let mut streams = world.streams();
+    streams.retain(|stream| stream.jetstream == world.topology().jetstream_of(cluster));
+    // In a super-cluster, those of its own cluster come first.
+    streams.sort_by_key(|stream| stream.cluster != cluster);
     let named = |name: &str| streams.iter().find(|stream| **stream.name == *name);
     let stream = selected.and_then(named);
     let config = |stream: Option<&StreamView<'_>>| stream.and_then(StreamView::config).cloned();

@@ -32,16 +32,13 @@ pub(super) fn jetstream(line: &Invocation, facts: &Facts) -> Vec<Line> {
         servers.reverse();
     }
     let mut lines = summary(&servers, facts);
-    let clusters: BTreeSet<&str> = servers
-        .iter()
-        .map(|server| server.cluster.as_str())
-        .filter(|name| !name.is_empty())
-        .collect();
-    for cluster in clusters {
+    let clustered = servers.iter().filter(|server| !server.cluster.is_empty());
+    let groups: BTreeSet<usize> = clustered.map(|server| server.meta_group).collect();
+    for group in groups {
         lines.push(Line::plain(""));
-        match facts.metas.iter().find(|meta| meta.cluster == cluster) {
+        match facts.metas.iter().find(|meta| meta.group == group) {
             Some(meta) => lines.extend(meta_group(meta)),
-            None => lines.extend(no_leader(cluster, facts)),
+            None => lines.extend(no_leader(group, facts)),
         }
     }
     lines
@@ -85,7 +82,7 @@ fn summary(servers: &[&ServerFacts], facts: &Facts) -> Vec<Line> {
     let mut total = [0; 5];
     for server in servers {
         let leads = facts.metas.iter().any(|meta| {
-            meta.cluster == server.cluster
+            meta.group == server.meta_group
                 && meta.peers.iter().any(|p| p.leads && p.name == server.name)
         });
         let name = format!("{}{}", server.name, if leads { "*" } else { "" });
@@ -123,9 +120,9 @@ fn meta_group(meta: &MetaFacts) -> impl Iterator<Item = Line> {
     table.lines().into_iter().map(Line::plain)
 }
 
-/// Returns the warning for a cluster without a meta leader.
-fn no_leader(cluster: &str, facts: &Facts) -> impl Iterator<Item = Line> + use<> {
-    let all = facts.servers.iter().filter(|server| server.cluster == cluster);
+/// Returns the warning for a meta group without a leader.
+fn no_leader(group: usize, facts: &Facts) -> impl Iterator<Item = Line> + use<> {
+    let all = facts.servers.iter().filter(|server| server.meta_group == group);
     let (expected, up) =
         all.fold((0, 0), |(all, up), server| (all + 1, up + usize::from(server.silent.is_none())));
     let needed = expected / 2 + 1;

@@ -9,7 +9,7 @@ use super::format::{comma, duration, ibytes};
 use super::line::Line;
 use super::scripts::Invocation;
 use super::suggest::nearest;
-use super::table::Table;
+use super::table::{Cell, Table};
 use crate::nats::api::SERVER_VERSION;
 
 pub(super) const NO_RESULTS: &str = "no results received, ensure the account used has system privileges and appropriate permissions";
@@ -109,7 +109,7 @@ fn overview(servers: &[&ServerFacts]) -> Vec<String> {
             comma(server.connections.into()).into(),
             comma(server.subscriptions.into()).into(),
             server.routes.into(),
-            0.into(),
+            server.gateways_out.into(),
             duration(server.uptime).into(),
         ]);
     }
@@ -143,16 +143,19 @@ fn clusters(servers: &[&ServerFacts]) -> Vec<String> {
     let headers =
         ["Cluster", "Node Count", "Outgoing Gateways", "Incoming Gateways", "Connections"];
     let mut table = Table::new("Cluster Overview", &headers);
-    let (mut nodes, mut connections) = (0, 0);
+    let mut total = [0; 4];
     for name in names {
-        let members: Vec<_> = servers.iter().filter(|server| server.cluster == name).collect();
-        let count = members.len() as u64;
-        let connected: u64 = members.iter().map(|server| server.connections).sum();
-        nodes += count;
-        connections += connected;
-        table.row(vec![name.into(), count.into(), 0.into(), 0.into(), connected.into()]);
+        let members = || servers.iter().filter(|server| server.cluster == name);
+        let numbers: [u64; 4] = [
+            members().count() as u64,
+            members().map(|server| server.gateways_out).sum(),
+            members().map(|server| server.gateways_in).sum(),
+            members().map(|server| server.connections).sum(),
+        ];
+        total.iter_mut().zip(numbers).for_each(|(sum, n)| *sum += n);
+        table.row([Cell::from(name)].into_iter().chain(numbers.map(Cell::from)).collect());
     }
-    table.footer(vec!["".into(), nodes.into(), 0.into(), 0.into(), connections.into()]);
+    table.footer([Cell::from("")].into_iter().chain(total.map(Cell::from)).collect());
     table.lines()
 }
 

@@ -3,7 +3,7 @@
 
 use crate::kernel::{Link, LinkSpec, ProcId, ProcState, Ratio};
 use crate::nats::time::go_duration;
-use crate::world::{Growth, Input, World};
+use crate::world::{Growth, Input, LinkKind, World};
 
 use super::change::Change;
 use super::echo::echo;
@@ -125,9 +125,18 @@ fn topology(world: &World) -> Vec<Line> {
         ]);
     }
     add(&mut lines, &table);
-    if !topology.links.is_empty() {
+    let (gateways, leafs): (Vec<_>, Vec<_>) =
+        topology.links.iter().partition(|link| link.kind == LinkKind::Gateway);
+    if !gateways.is_empty() {
+        let mut table = Table::new("Gateways", &["Between", "And"]);
+        for link in gateways {
+            table.row(vec![link.from.as_str().into(), link.to.as_str().into()]);
+        }
+        add(&mut lines, &table);
+    }
+    if !leafs.is_empty() {
         let mut table = Table::new("Links", &["Leaf", "Hub", "Denied in", "Denied out"]);
-        for link in &topology.links {
+        for link in leafs {
             table.row(vec![
                 link.from.as_str().into(),
                 link.to.as_str().into(),

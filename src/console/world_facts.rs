@@ -61,6 +61,9 @@ pub(crate) fn facts(world: &World) -> Facts {
                 .map(|client| client.subs.len() as u64)
                 .sum(),
             routes: server.router().peers().count() as u64,
+            gateways_out: server.router().gateways().filter(|one| one.is_outbound).count() as u64,
+            gateways_in: server.router().gateways().filter(|one| !one.is_outbound).count() as u64,
+            meta_group: world.jetstream_of(process),
             uptime: world.now().since(started(world, process)),
             streams: kept,
             consumers: consumers.iter().filter(holds).count() as u64,
@@ -187,12 +190,12 @@ fn metas(world: &World) -> Vec<MetaFacts> {
         let cluster = server.config().cluster.to_string();
         let mut peers: Vec<MetaPeerFacts> = peers.collect();
         peers.sort_by(|a, b| a.name.cmp(&b.name));
-        Some((raft.term(), MetaFacts { cluster, peers }))
+        Some((raft.term(), MetaFacts { group: world.jetstream_of(process), cluster, peers }))
     });
     // A leader that was cut off may not know yet that there is a newer one.
-    let mut newest: BTreeMap<String, (u64, MetaFacts)> = BTreeMap::new();
+    let mut newest: BTreeMap<usize, (u64, MetaFacts)> = BTreeMap::new();
     for (term, meta) in leaders {
-        let known = newest.entry(meta.cluster.clone()).or_insert_with(|| (term, meta.clone()));
+        let known = newest.entry(meta.group).or_insert_with(|| (term, meta.clone()));
         if known.0 < term {
             *known = (term, meta);
         }

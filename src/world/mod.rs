@@ -10,6 +10,7 @@ pub mod check;
 mod consumer_view;
 mod input;
 mod limits;
+mod meta_view;
 mod node;
 mod ready;
 pub mod results;
@@ -30,6 +31,7 @@ use crate::server::Server;
 
 pub use consumer_view::{ConsumerReplica, ConsumerView};
 pub use input::{Consequence, FAULTS, Fault, FaultKind, Input, InputError, faults};
+pub use meta_view::MetaView;
 pub use node::{Configure, Node, NodeInput, NodeTimer, Note};
 pub use short_names::AmbiguousName;
 pub use sourcing_view::SourcingView;

@@ -28,5 +28,6 @@ mod objects;
 mod placement;
 mod results;
 mod streams;
+mod super_cluster_page;
 mod two_regions;
 mod whole_picture;

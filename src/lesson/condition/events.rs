@@ -296,18 +296,18 @@ fn answer_name(answer: &Answer) -> &'static str {
     }
 }
 
-/// Returns the name of the stream or consumer to which a Raft group of this server's cluster belongs, and
+/// Returns the name of the stream or consumer to which a Raft group of this server belongs, and
 /// whether it is a stream.
 fn owner(world: &World, server: ProcId, group: &str) -> Option<(Arc<str>, bool)> {
-    let cluster = world.cluster_of(server)?;
+    let jetstream = world.jetstream_of(server);
     let is =
-        |of: usize, name: Option<&Arc<str>>| of == cluster && name.is_some_and(|n| **n == *group);
-    let stream = world.streams().into_iter().find(|stream| is(stream.cluster, stream.group));
+        |of: usize, name: Option<&Arc<str>>| of == jetstream && name.is_some_and(|n| **n == *group);
+    let stream = world.streams().into_iter().find(|stream| is(stream.jetstream, stream.group));
     if let Some(stream) = stream {
         return Some((Arc::clone(stream.name), true));
     }
     let mut consumers = world.consumers().into_iter();
-    let consumer = consumers.find(|consumer| is(consumer.cluster, consumer.group))?;
+    let consumer = consumers.find(|consumer| is(consumer.jetstream, consumer.group))?;
     Some((Arc::clone(consumer.name), false))
 }
 

@@ -55,6 +55,7 @@ fn stream_attribute(world: &World, view: &StreamView<'_>, property: &Property) -
         }
         "follows" | "lag" | "behind" | "silent" => return origins(world, view, attribute),
         "outage" => return Some(Value::Span(world.longest_outage(view.name))),
+        "cluster" => return Some(Value::Text(cluster(world, view.cluster))),
         "replicas" => view.replicas.len() as u64,
         "complete" => {
             let running = view.replicas.iter().filter(|copy| copy.state != ProcState::Down);
@@ -140,6 +141,10 @@ pub(super) fn server(world: &World, name: &str, attribute: &str) -> Value {
     let process = world.process(name).filter(|process| world.server(*process).is_some());
     match (attribute, process) {
         ("state", Some(process)) => state(world, process),
+        ("meta-leader", Some(process)) => {
+            let leader = world.cluster_of(process).and_then(|at| world.meta_group(at)?.leader);
+            leader.map_or(Value::None, |leader| Value::Text(world.name(leader).to_owned()))
+        }
         _ => Value::None,
     }
 }

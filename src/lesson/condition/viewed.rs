@@ -19,8 +19,18 @@ pub(super) fn at(world: &World, context: &Context, thing: &Selector) -> bool {
     context.looked.iter().any(is) || read(world, context).iter().any(is)
 }
 
+/// Returns whether the names of streams mean the same in the wanted cluster as in the one of this index.
+fn is_in(world: &World, wanted: &str, cluster: usize) -> bool {
+    let topology = world.topology();
+    let mut all = 0..topology.clusters.len();
+    all.any(|n| {
+        topology.jetstream_of(n) == topology.jetstream_of(cluster)
+            && is_name(wanted, &lookup::cluster(world, n))
+    })
+}
+
 fn is_of(world: &World, looked: &ViewedItem, thing: &Selector) -> bool {
-    let here = |wanted: &str, cluster: usize| is_name(wanted, &lookup::cluster(world, cluster));
+    let here = |wanted: &str, cluster: usize| is_in(world, wanted, cluster);
     match (thing, looked) {
         (Selector::Server(cluster, server), ViewedItem::Server(id)) => {
             is_name(cluster, &world.cluster_name(*id)) && is_name(server, world.short_name(*id))
@@ -54,7 +64,7 @@ fn is_message(world: &World, (cluster, stream, seq): (usize, &str, u64), thing: 
     let view = world.stream(cluster, stream);
     let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
     let subject = || store.and_then(|store| store.get(seq)).map(|message| message.subject.clone());
-    let here = |wanted: &str| is_name(wanted, &lookup::cluster(world, cluster));
+    let here = |wanted: &str| is_in(world, wanted, cluster);
     match thing {
         Selector::Message(c, of, place) => {
             here(c)

@@ -4,7 +4,7 @@ use crate::kernel::{LinkSpec, Span};
 use crate::lesson::error::{ParseResult, unknown};
 use crate::lesson::model::Lesson;
 use crate::nats::time::parse_duration;
-use crate::world::{ClientSpec, ClusterLink, Role, Topology, scenes};
+use crate::world::{ClientSpec, ClusterLink, LinkKind, Role, Topology, scenes};
 
 use super::{Line, action, app};
 
@@ -166,33 +166,53 @@ fn clusters(entry: &Entry<'_>) -> ParseResult<Topology> {
     })
 }
 
-/// Parses `eu-west us-east: 45ms deny-exports=orders.>`, a line for each leaf link: the leaf, its hub, the
-/// latency, and the denied subjects. Each linked cluster gets a JetStream domain of its own name.
+/// Parses a line for each link between clusters. Each JetStream with a leaf link gets a domain, which has the
+/// name of its first cluster.
 fn links(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
+    let mut leafs = Vec::new();
     for &(number, line) in &entry.below {
-        let (ends, rest) = pair(number, line)?;
-        let told = || (number, format!("write LEAF HUB: 45ms, not {:?}", line.trim()));
-        let (from, to) = ends.split_once(' ').ok_or_else(told)?;
-        let mut link = ClusterLink::leaf(from, to.trim());
-        for word in rest.split_whitespace() {
-            let subjects = |list: &str| list.split(',').map(str::to_owned).collect();
-            match word.split_once('=') {
-                Some(("deny-imports", list)) => link.deny_imports = subjects(list),
-                Some(("deny-exports", list)) => link.deny_exports = subjects(list),
-                _ => {
-                    link.link = LinkSpec::latency(parse_duration(word).map(Span).ok_or_else(told)?);
-                }
-            }
+        let link = link(number, line)?;
+        match link.kind {
+            LinkKind::Gateway => topology.links.push(link),
+            LinkKind::Leaf => leafs.push((number, link)),
         }
-        for cluster in &mut topology.clusters {
-            if cluster.name == link.from || cluster.name == link.to {
-                cluster.domain = Some(cluster.name.clone());
+    }
+    // Gateways are valid only all together.
+    topology.validate().map_err(|why| (entry.line, why.to_string()))?;
+    for (number, link) in leafs {
+        let ends = topology.clusters.iter().enumerate();
+        let ends = ends.filter(|(_, cluster)| link.other_end(&cluster.name).is_some());
+        let jetstreams: Vec<usize> = ends.map(|(n, _)| topology.jetstream_of(n)).collect();
+        for n in 0..topology.clusters.len() {
+            let first = topology.jetstream_of(n);
+            if jetstreams.contains(&first) {
+                topology.clusters[n].domain = Some(topology.clusters[first].name.clone());
             }
         }
         topology.links.push(link);
         topology.validate().map_err(|why| (number, why.to_string()))?;
     }
     Ok(())
+}
+
+/// Parses `eu-west us-east: 45ms deny-exports=orders.>`: a leaf, its hub, the latency, and the denied
+/// subjects. With the word `gateway`, it is a gateway between the two.
+fn link(number: u32, line: &str) -> ParseResult<ClusterLink> {
+    let (ends, rest) = pair(number, line)?;
+    let told =
+        || (number, format!("write LEAF HUB: 45ms, or A B: 45ms gateway, not {:?}", line.trim()));
+    let (from, to) = ends.split_once(' ').ok_or_else(told)?;
+    let mut link = ClusterLink::leaf(from, to.trim());
+    for word in rest.split_whitespace() {
+        let subjects = |list: &str| list.split(',').map(str::to_owned).collect();
+        match word.split_once('=') {
+            Some(("deny-imports", list)) => link.deny_imports = subjects(list),
+            Some(("deny-exports", list)) => link.deny_exports = subjects(list),
+            None if word == "gateway" => link.kind = LinkKind::Gateway,
+            _ => link.link = LinkSpec::latency(parse_duration(word).map(Span).ok_or_else(told)?),
+        }
+    }
+    Ok(link)
 }
 
 /// Parses `us-east: 2ms` for the links between servers, and `us-east apps: 5ms` for those between servers and

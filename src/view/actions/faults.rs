@@ -140,7 +140,10 @@ fn more(names: Names<'_>, entity: &Entity) -> Vec<Action> {
         }
         Entity::Cluster(cluster) => of_cluster(names, *cluster),
         Entity::Link(a, b) => {
-            let [low, high] = [name(a), name(b)];
+            let [low, high] = match world.gateway_between(*a, *b) {
+                Some(clusters) => clusters.map(|cluster| names.cluster(cluster).to_owned()),
+                None => [name(a), name(b)],
+            };
             let mut all = offered(&[(MenuTarget::Link, true)], &[low.clone(), high.clone()], None);
             all.extend(offered(
                 &[(MenuTarget::Direction, true)],

@@ -17,7 +17,10 @@ pub(crate) fn build(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Optio
     let clusters = &world.topology().clusters;
     let (title, ends, usual) = match world.cluster_link(a, b) {
         Some(joined) => (
-            format!("All links {}–{}", joined.from, joined.to),
+            match world.gateway_between(a, b) {
+                Some(_) => format!("Gateway {}–{}", joined.from, joined.to),
+                None => format!("All links {}–{}", joined.from, joined.to),
+            },
             [joined.from.clone(), joined.to.clone()],
             joined.link,
         ),

@@ -17,8 +17,11 @@ pub fn quick_faults(stage: &Stage) -> Vec<Action> {
         quick.push(fault(format!("Pause leader {name}"), &PAUSE, PAUSE.at(process)));
     }
     // With several clusters, the links between them are enough.
-    let kind = if several { LinkKind::Leaf } else { LinkKind::Route };
-    for link in stage.links.iter().filter(|link| link.kind == kind && link.state == LinkState::Ok) {
+    let kinds: &[LinkKind] =
+        if several { &[LinkKind::Leaf, LinkKind::Gateway] } else { &[LinkKind::Route] };
+    for link in
+        stage.links.iter().filter(|link| kinds.contains(&link.kind) && link.state == LinkState::Ok)
+    {
         // All links between two clusters at once: if one is left, a leaf node uses it.
         let [a, b] = link.names.each_ref().map(|name| match name.split_once('/') {
             Some((cluster, _)) if several => cluster.to_owned(),

@@ -144,30 +144,49 @@ impl<'a> Names<'a> {
         if group == META {
             return GroupOwner::Meta;
         }
-        let cluster = self.world.cluster_of(member);
+        let jetstream = self.world.jetstream_of(member);
         let is = |of: usize, name: Option<&Arc<str>>| {
-            Some(of) == cluster && name.is_some_and(|name| **name == *group)
+            of == jetstream && name.is_some_and(|name| **name == *group)
         };
-        if let Some(s) = self.world.streams().into_iter().find(|s| is(s.cluster, s.group)) {
+        if let Some(s) = self.world.streams().into_iter().find(|s| is(s.jetstream, s.group)) {
             return GroupOwner::Stream { cluster: s.cluster, name: Arc::clone(s.name) };
         }
         let mut consumers = self.world.consumers().into_iter();
-        consumers.find(|c| is(c.cluster, c.group)).map_or(GroupOwner::Gone, |c| {
+        consumers.find(|c| is(c.jetstream, c.group)).map_or(GroupOwner::Gone, |c| {
             let (stream, name) = (Arc::clone(c.stream), Arc::clone(c.name));
             GroupOwner::Consumer { cluster: c.cluster, stream, name }
         })
     }
 
-    /// Returns the stream of a cluster that stores a subject, and its leader.
+    /// Returns the stream in the JetStream of a process that stores a subject, and its leader.
     pub fn stream_for(&self, member: ProcId, subject: &str) -> Option<(Entity, Option<ProcId>)> {
-        let cluster = self.world.cluster_of(member)?;
+        let jetstream = self.world.jetstream_of(member);
         let streams = self.world.streams();
         let found = streams.iter().find(|stream| {
-            stream.cluster == cluster
+            stream.jetstream == jetstream
                 && stream.config().is_some_and(|config| {
                     config.subjects.iter().any(|pattern| matches(pattern, subject))
                 })
         })?;
-        Some((Entity::Stream { cluster, name: Arc::clone(found.name) }, found.leader()))
+        Some((
+            Entity::Stream { cluster: found.cluster, name: Arc::clone(found.name) },
+            found.leader(),
+        ))
+    }
+
+    /// Returns a thing with the cluster in which its stream is now. In a super-cluster, it may have been
+    /// named in another one, or have moved.
+    pub fn placed(&self, entity: &Entity) -> Entity {
+        let mut entity = entity.clone();
+        if let Entity::Stream { cluster, name: stream }
+        | Entity::Message { cluster, stream, .. }
+        | Entity::Consumer { cluster, stream, .. }
+        | Entity::Flow { cluster, stream, .. } = &mut entity
+            && self.world.is_in_super_cluster(*cluster)
+            && let Some(view) = self.world.stream(*cluster, stream)
+        {
+            *cluster = view.cluster;
+        }
+        entity
     }
 }

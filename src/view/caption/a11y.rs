@@ -73,7 +73,8 @@ pub fn server(
         parts.push(format!("leader of {}", list(&leads)));
     }
     if hex.meta_leader {
-        parts.push("meta leader".to_owned());
+        let of = if hex.in_super_cluster { " of the super-cluster" } else { "" };
+        parts.push(format!("meta leader{of}"));
     }
     // In words, also where its plate has room for a sign only.
     parts.extend(words(names, faults, hex.process).into_iter().filter(|word| *word != state));

@@ -1,4 +1,4 @@
-//! Descriptions of frames, by protocol: client, server, route, leaf link, Raft.
+//! Descriptions of frames, by protocol: client, server, route, leaf link, gateway, Raft.
 
 use crate::client::Delivery;
 use crate::jetstream::raft;
@@ -198,6 +198,24 @@ pub(super) fn gateway_op(
 ) -> CaptionBuilder {
     let tells = |out: CaptionBuilder, what| out.text(" tells ").process(names, to).text(what);
     match op {
+        GatewayOp::Message { message, to: None, queues, plain, .. }
+            if matches!(kind_of_reply(message), Reply::No)
+                && !message.subject.starts_with("$JS") =>
+        {
+            let out = out.text(" sends ").message(&message.subject).text(" over the gateway to ");
+            let out = out.process(names, to);
+            match queues.first().filter(|_| !*plain) {
+                Some(queue) => {
+                    out.text(", whose cluster is the nearest with a member of ").code(queue)
+                }
+                None => out.text(", whose cluster has a subscriber for it"),
+            }
+        }
+        GatewayOp::Message { message, .. } if is_api(&message.subject) => out
+            .text(" passes the API request ")
+            .code(&api_name(&message.subject))
+            .text(" over the gateway to ")
+            .process(names, to),
         GatewayOp::Message { message, to: meant, .. } => passed_on(
             names,
             out,
@@ -206,7 +224,11 @@ pub(super) fn gateway_op(
             to,
             (" sends ", " over the gateway to "),
         ),
-        GatewayOp::Relayed(relayed) => route_op(names, out, &relayed.op, relayed.to.unwrap_or(to)),
+        GatewayOp::Relayed(relayed) => {
+            let meant = relayed.to.unwrap_or(to);
+            let out = route_op(names, out, &relayed.op, meant).text(", over the gateway");
+            if meant == to { out } else { out.text(" by way of ").process(names, to) }
+        }
         GatewayOp::Info { .. } | GatewayOp::Connect { .. } => {
             out.text(" sends its name over the gateway to ").process(names, to)
         }

@@ -1,7 +1,7 @@
 //! Sentences for the notes of servers.
 
 use crate::kernel::{EventKind, ProcId};
-use crate::server::{self, Frame, LeafOp, Removal, RouteOp};
+use crate::server::{self, Frame, GatewayOp, LeafOp, Removal, RouteOp};
 use crate::view::base::format::count;
 use crate::view::base::names::{GroupOwner, Names};
 use crate::view::base::traffic_class::Class;
@@ -316,6 +316,7 @@ fn arrived(step: HopEvents<'_>) -> Option<MessageText> {
         match frame {
             Frame::Client(crate::nats::protocol::ClientOp::Pub(message))
             | Frame::Route(RouteOp::Message { message, .. })
+            | Frame::Gateway(GatewayOp::Message { message, .. })
             | Frame::Leaf(LeafOp::Message { message, .. }) => {
                 Some(match (super::Pull::of(message), super::AckMessage::of(message)) {
                     (Some(pull), _) => MessageText::Words(format!(
@@ -335,14 +336,16 @@ fn arrived(step: HopEvents<'_>) -> Option<MessageText> {
 fn receivers(step: HopEvents<'_>, group: &str) -> Vec<ProcId> {
     let mut receivers: Vec<ProcId> = Vec::new();
     for event in step.events() {
-        let EventKind::Sent { to, frame: Frame::Route(RouteOp::Raft(raft)), .. } = &event.kind
-        else {
-            continue;
+        let EventKind::Sent { to, frame, .. } = &event.kind else { continue };
+        let Some(raft) = frame.raft() else { continue };
+        let to = match frame {
+            Frame::Gateway(GatewayOp::Relayed(relayed)) => relayed.to.unwrap_or(*to),
+            _ => *to,
         };
         let new = *raft.group == *group && !raft.message.is_heartbeat();
         // Each of them may get several entries.
-        if new && !receivers.contains(to) {
-            receivers.push(*to);
+        if new && !receivers.contains(&to) {
+            receivers.push(to);
         }
     }
     receivers

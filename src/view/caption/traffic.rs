@@ -25,6 +25,12 @@ pub(super) fn sent(names: Names<'_>, event: &Event) -> Caption {
     match frame {
         Frame::Client(op) => client_op(names, out, op, to),
         Frame::Server(op) => server_op(names, out, op, to),
+        Frame::Route(RouteOp::Relayed(relayed)) => out
+            .text(&format!(" passes {} from ", what(frame)))
+            .process(names, relayed.from)
+            .text(" on to ")
+            .process(names, to)
+            .text(": a gateway ends at only one server of a cluster"),
         Frame::Route(op) => route_op(names, out, op, to),
         Frame::Leaf(op) => leaf_op(names, out, op, to),
         Frame::Gateway(op) => gateway_op(names, out, op, to),

@@ -28,8 +28,9 @@ impl Related {
         let mut related = Self::default();
         let names = Names::new(world);
         for thing in things {
-            related.add(names, thing);
-            related.focus.push(thing.clone());
+            let thing = names.placed(thing);
+            related.add(names, &thing);
+            related.focus.push(thing);
         }
         related
     }

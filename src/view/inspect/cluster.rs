@@ -9,6 +9,7 @@ use crate::view::base::palette::Token;
 use crate::view::model::{Inspection, Row, Tab};
 use crate::view::query::stream_content;
 
+use super::gateway;
 use super::parts::{fact, facts, row, stat, table};
 
 pub(super) fn inspect(names: Names<'_>, index: usize) -> Option<Inspection> {
@@ -53,7 +54,7 @@ pub(super) fn inspect(names: Names<'_>, index: usize) -> Option<Inspection> {
         stats: vec![stat("servers", servers.len()), stat("streams", streams.len())],
         tabs: vec![Tab {
             name: "Cluster",
-            sections: vec![
+            sections: [
                 facts(
                     "",
                     vec![
@@ -69,7 +70,10 @@ pub(super) fn inspect(names: Names<'_>, index: usize) -> Option<Inspection> {
                     rows,
                     "No streams.",
                 ),
-            ],
+            ]
+            .into_iter()
+            .chain(gateway::of_cluster(names, index))
+            .collect(),
         }],
         knobs: None,
         actions: Vec::new(),

@@ -37,7 +37,7 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
         way(low, high, link.blocked[0]),
         way(high, low, link.blocked[1]),
     ];
-    let flights = flights(names, low, high);
+    let flights = flights(names, |from, to| (from.min(to), from.max(to)) == (low, high));
     let mut badges = Vec::new();
     if link.cut {
         badges.push(badge("cut", Token::Fault));
@@ -97,12 +97,13 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
     })
 }
 
-fn flights(names: Names<'_>, a: ProcId, b: ProcId) -> Vec<Row> {
+/// Returns the frames in flight whose sender and receiver match.
+pub(super) fn flights(names: Names<'_>, is_between: impl Fn(ProcId, ProcId) -> bool) -> Vec<Row> {
     let now = names.world().now();
     let flights = names.world().sim().in_flight().into_iter().filter_map(|(sent, arrives)| {
         let event = names.event(sent)?;
         let EventKind::Sent { to, .. } = event.kind else { return None };
-        if (event.place.min(to), event.place.max(to)) != (a, b) {
+        if !is_between(event.place, to) {
             return None;
         }
         let class = Class::of(names.trace(), event)?;

@@ -10,6 +10,7 @@ mod divergence;
 mod entries;
 mod event;
 mod flow;
+mod gateway;
 mod link;
 mod message;
 mod objects;
@@ -40,6 +41,7 @@ pub fn inspect(
     plain: &[Entity],
 ) -> Option<Inspection> {
     let names = Names::new(world);
+    let entity = &names.placed(entity);
     match entity {
         Entity::Cluster(cluster) => cluster::inspect(names, *cluster),
         Entity::Server(process) => ailing(world, *process, server::inspect(names, *process)),
@@ -52,7 +54,9 @@ pub fn inspect(
             consumer::inspect(names, *cluster, stream, name, rows)
         }
         Entity::Flow { .. } => flow::inspect(names, entity),
-        Entity::Link(a, b) => link::inspect(names, *a, *b),
+        Entity::Link(a, b) => {
+            gateway::inspect(names, *a, *b).or_else(|| link::inspect(names, *a, *b))
+        }
         Entity::Event(event) => event::inspect(names, *event),
     }
 }

@@ -10,7 +10,9 @@ use crate::view::base::names::{GroupOwner, Names};
 use crate::view::base::palette::Token;
 use crate::view::model::{Inspection, Row, Section, Tab};
 use crate::view::query::stream_content;
+use crate::world::LinkKind;
 
+use super::gateway;
 use super::parts::{
     badge, fact, fact_of, facts, peer, process_actions, role, row, stat, state_badge, table,
 };
@@ -29,6 +31,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     let clients = server.router().clients().len();
     let mut connections = vec![connections(names, server), routes(names, server, process)];
     connections.extend(leafs(names, server, process));
+    connections.extend(gateway::of_server(names, process));
     Some(Inspection {
         entity: Entity::Server(process),
         kind: "server",
@@ -199,7 +202,7 @@ fn leafs(names: Names<'_>, server: &Server, process: ProcId) -> Option<Section> 
         .collect();
     let heads = vec!["Server", "Role", "Subjects it wants", "Not sent to it"];
     let apart = "No leaf links to other clusters.";
-    let joined = !names.world().topology().links.is_empty();
+    let joined = names.world().topology().links.iter().any(|link| link.kind == LinkKind::Leaf);
     joined.then(|| table("Leaf links", heads, rows, apart))
 }
 

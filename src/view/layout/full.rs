@@ -2,7 +2,7 @@
 //! the room there is, and grows beyond it if its streams need more.
 
 use super::slots::ClusterSlots;
-use super::{ClusterLayout, EDGE, Point, Rect, SMALL, apps, in_order, order, pad};
+use super::{ClusterLayout, EDGE, Point, Rect, SMALL, apps, gateways, in_order, order, pad};
 
 /// The distance from the lowest apps to their panel.
 const STRIP: f64 = 14.0;
@@ -82,7 +82,8 @@ pub(super) fn grid(
         let lowest = all_pills.map(|pill| pill.bottom()).fold(pill, f64::max);
         let strip = lowest + STRIP;
         let streams = places.iter().map(|(_, streams)| streams.height).fold(PITCH, f64::max);
-        let panel_h = (row_h - strip).max(HEAD + SERVERS.max(above + streams));
+        let below = gateways::room_below(clusters, members);
+        let panel_h = (row_h - strip - below).max(HEAD + SERVERS.max(above + streams));
         // If there is room, a second row of apps takes only the uppermost part of the panel, which is empty,
         // so no server and no tape moves.
         let kept = match count == 1 && h >= ROOMY && lowest <= pill {
@@ -120,6 +121,7 @@ pub(super) fn grid(
             };
             let layout = ClusterLayout {
                 panel,
+                below,
                 radius,
                 servers,
                 row,
@@ -133,7 +135,7 @@ pub(super) fn grid(
             };
             placed.push((*n, layout));
         }
-        y += strip + panel_h + ROWS_APART;
+        y += strip + panel_h + below + ROWS_APART;
     }
     in_order(placed)
 }

@@ -12,6 +12,7 @@
 mod apps;
 pub(crate) mod edges;
 mod full;
+pub(crate) mod gateways;
 pub(crate) mod labels;
 mod slots;
 mod summary;
@@ -55,6 +56,8 @@ pub(super) struct Layout {
 pub(super) struct ClusterLayout {
     /// Its panel.
     pub panel: Rect,
+    /// The room below the panel that is kept for gateways.
+    pub below: f64,
     /// True if it is a summary: then its tapes are single lines, and its apps only names.
     pub folded: bool,
     /// The button that folds and unfolds it; none for a single cluster.
@@ -175,8 +178,8 @@ fn in_order(mut placed: Vec<(usize, ClusterLayout)>) -> Vec<ClusterLayout> {
 
 /// Returns the right and the lower end of the clusters.
 fn extent(clusters: &[ClusterLayout]) -> (f64, f64) {
-    clusters.iter().map(|cluster| cluster.panel).fold((0.0, 0.0), |(right, bottom), panel| {
-        (panel.right().max(right), panel.bottom().max(bottom))
+    clusters.iter().fold((0.0, 0.0), |(right, bottom), ClusterLayout { panel, below, .. }| {
+        (panel.right().max(right), (panel.bottom() + below).max(bottom))
     })
 }
 
@@ -195,7 +198,9 @@ fn mixed(all: &[&ClusterSlots], folded: &[bool], room: Rect) -> Vec<ClusterLayou
         (large, small)
     } else {
         let large = full::grid(&open, room, 1);
-        let small = summary::grid(&shut, Rect { y: extent(&large).1, h: 0.0, ..room }, 3);
+        let has_gateways = open.iter().any(|cluster| cluster.has_gateways);
+        let y = extent(&large).1 + if has_gateways { gateways::BETWEEN_ROWS - EDGE } else { 0.0 };
+        let small = summary::grid(&shut, Rect { y, h: 0.0, ..room }, 3);
         (large, small)
     };
     let (mut large, mut small) = (large.into_iter(), small.into_iter());

@@ -32,6 +32,8 @@ pub(super) struct ClusterSlots {
     pub(super) folded: Option<bool>,
     /// True if it is linked to all other clusters.
     pub(super) hub: bool,
+    /// True if it has gateways, which need room below it.
+    pub(super) has_gateways: bool,
 }
 
 /// A row of a card: the place of a key or an object.
@@ -91,6 +93,7 @@ impl Slots {
         self.clusters.resize_with(count, ClusterSlots::default);
         for (n, (places, cluster)) in self.clusters.iter_mut().zip(&topology.clusters).enumerate() {
             (places.servers, places.hub) = (cluster.servers.len(), hub == Some(n));
+            places.has_gateways = !topology.gateways_of(&cluster.name).is_empty();
         }
     }
 

@@ -2,7 +2,7 @@
 //! stream. A summary is as high as these need.
 
 use super::slots::{ClusterSlots, Side};
-use super::{ClusterLayout, EDGE, Point, Rect, in_order, order, pad};
+use super::{ClusterLayout, EDGE, Point, Rect, gateways, in_order, order, pad};
 use crate::view::model::TextStyle;
 
 /// The distance from a summary's upper edge to the centres of its servers, and the space at its bottom.
@@ -53,8 +53,12 @@ pub(super) fn grid(clusters: &[&ClusterSlots], area: Rect, columns: usize) -> Ve
     let heights: Vec<f64> = order.chunks(columns).map(height).collect();
     let between = heights.len().saturating_sub(1) as f64;
     let around = if columns > 2 { AROUND } else { 0.0 };
-    let spare = h - 2.0 * EDGE - around - heights.iter().sum::<f64>();
-    let step = (spare / between.max(1.0)).clamp(BETWEEN.0, BETWEEN.1);
+    let last =
+        order.chunks(columns).next_back().map_or(0.0, |row| gateways::room_below(clusters, row));
+    let spare = h - 2.0 * EDGE - around - last - heights.iter().sum::<f64>();
+    let has_gateways = clusters.iter().any(|cluster| cluster.has_gateways);
+    let least = if has_gateways { gateways::BETWEEN_ROWS } else { BETWEEN.0 };
+    let step = (spare / between.max(1.0)).clamp(least, BETWEEN.1);
     let mut y = area.y + EDGE + around + ((spare - step * between) / 2.0).max(0.0);
     let mut placed = Vec::new();
     for (row, height) in order.chunks(columns).zip(heights) {
@@ -62,7 +66,11 @@ pub(super) fn grid(clusters: &[&ClusterSlots], area: Rect, columns: usize) -> Ve
         let mut x = area.x + ((w - width) / 2.0).max(pad);
         for n in row {
             if let Some(cluster) = clusters.get(*n) {
-                placed.push((*n, place(cluster, Rect::new(x, y, cell, height))));
+                let layout = place(cluster, Rect::new(x, y, cell, height));
+                placed.push((
+                    *n,
+                    ClusterLayout { below: gateways::room_below(clusters, row), ..layout },
+                ));
             }
             x += cell + gap;
         }

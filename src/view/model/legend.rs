@@ -3,7 +3,7 @@
 
 use crate::view::base::palette::Token;
 
-use super::{CellKind, LinkState, Stage, UpState};
+use super::{CellKind, LinkKind, LinkState, Stage, UpState};
 
 /// The number of subjects that are named for a colour.
 const SUBJECTS: usize = 3;
@@ -15,6 +15,12 @@ pub enum Sign {
     Leader,
     /// The star of the server that leads its cluster.
     ClusterLeader,
+    /// The star of the server that leads a super-cluster.
+    MetaLeader,
+    /// The double line between two clusters of a super-cluster.
+    Gateway,
+    /// The line between a leaf and its hub, where there are gateways too.
+    LeafLink,
     /// The replica bars under a server.
     Copy,
     /// The cross above a server.
@@ -59,9 +65,12 @@ pub enum Sign {
 
 impl Sign {
     /// All signs, the most informative first.
-    pub const ALL: [Self; 22] = [
+    pub const ALL: [Self; 25] = [
         Self::Leader,
         Self::ClusterLeader,
+        Self::MetaLeader,
+        Self::Gateway,
+        Self::LeafLink,
         Self::Copy,
         Self::Dead,
         Self::Paused,
@@ -89,6 +98,11 @@ impl Sign {
         match self {
             Self::Leader => ("leader", "takes new messages for the stream"),
             Self::ClusterLeader => ("cluster leader", "decides which servers get a stream"),
+            Self::MetaLeader => {
+                ("meta leader", "decides for all clusters which servers get a stream")
+            }
+            Self::Gateway => ("gateway", "joins clusters to one JetStream"),
+            Self::LeafLink => ("leaf link", "each side keeps its own JetStream"),
             Self::Copy => ("copy", "how much of the stream this server has"),
             Self::Dead => ("down", ""),
             Self::Paused => ("paused", ""),
@@ -116,11 +130,17 @@ impl Sign {
         let cell = |kind: CellKind| {
             stage.tapes.iter().any(|tape| tape.cells.iter().any(|cell| cell.kind == kind))
         };
+        let link = |kind: LinkKind| stage.links.iter().any(|link| link.kind == kind);
         let mut servers = stage.servers.iter();
         let mut consumers = stage.tapes.iter().flat_map(|tape| &tape.consumers);
         match self {
             Self::Leader => servers.any(|server| server.crowned),
-            Self::ClusterLeader => servers.any(|server| server.starred()),
+            Self::ClusterLeader => {
+                servers.any(|server| server.starred() && !server.in_super_cluster)
+            }
+            Self::MetaLeader => servers.any(|server| server.starred() && server.in_super_cluster),
+            Self::Gateway => link(LinkKind::Gateway),
+            Self::LeafLink => link(LinkKind::Leaf) && link(LinkKind::Gateway),
             Self::Copy => servers.any(|server| !server.bars.is_empty()),
             Self::Dead => servers.any(|server| server.state == UpState::Down),
             Self::Paused => servers.any(|server| server.state == UpState::Paused),

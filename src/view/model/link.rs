@@ -15,8 +15,10 @@ pub enum LinkKind {
     Route,
     /// Between an application and its server: a dashed line.
     Access,
-    /// Between clusters: a heavier line.
+    /// Between a leaf and its hub: a heavier line.
     Leaf,
+    /// Between two clusters of a super-cluster: a double line, which stands for all their servers.
+    Gateway,
 }
 
 /// The state of a link.

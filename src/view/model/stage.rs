@@ -105,6 +105,8 @@ pub struct ClusterPanel {
     pub fold: Option<FoldButton>,
     /// Its health, if there are several clusters: a mark of 10 by 10 before its name.
     pub health: Option<Health>,
+    /// A plate on its upper edge, if it is in a super-cluster and has no meta leader.
+    pub warning: Option<Pill>,
     /// True if it is selected.
     pub selected: bool,
     /// Its name and state in words.
@@ -135,6 +137,8 @@ pub struct ServerHex {
     pub leads: Option<Label>,
     /// True if it leads the cluster's meta group: a small star.
     pub meta_leader: bool,
+    /// True if its cluster has gateways.
+    pub in_super_cluster: bool,
     /// The cross of a dead server, in place of a crown.
     pub cross: Option<Rect>,
     /// Its problem in a word or two, on a plate.
@@ -160,7 +164,9 @@ impl ServerHex {
 
     /// Returns whether it has a star: there is no room for one on a server of a summary.
     pub fn starred(&self) -> bool {
-        self.meta_leader && self.state != UpState::Down && self.radius > 14.0
+        self.meta_leader
+            && self.state != UpState::Down
+            && (self.radius > 14.0 || self.in_super_cluster)
     }
 }
 

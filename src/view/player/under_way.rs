@@ -54,6 +54,7 @@ pub(super) fn under_way(world: &World) -> Vec<UnderWay> {
         found.consumer(consumer);
     }
     found.clusters();
+    found.super_clusters();
     found.all.sort_by_key(|one| one.due);
     found.all
 }
@@ -181,7 +182,11 @@ impl Found<'_> {
                 || running > assigned.peers.len())
         {
             let replicas = count(assigned.config.num_replicas.unsigned_abs(), "replica");
-            return self.add(Due::Soon, format!("{name} is moving to {replicas}"));
+            let placed = assigned.config.placement.as_ref().map(|placement| &placement.cluster);
+            let mut clusters =
+                stream.replicas.iter().map(|one| self.world.cluster_name(one.server));
+            let to = placed.filter(|to| !to.is_empty() && clusters.any(|at| at != **to));
+            return self.add(Due::Soon, format!("{name} is moving to {}", to.unwrap_or(&replicas)));
         }
         let enough = last_seq(best.stream).saturating_sub(self.usual_lag());
         if let Some(behind) = up().find(|replica| last_seq(replica.stream) < enough) {
@@ -284,6 +289,7 @@ impl Found<'_> {
             });
             let is_led =
                 up.iter().any(|(.., server)| server.meta().is_none_or(|meta| meta.is_leader()));
+            let is_alone = !world.is_in_super_cluster(n);
             let restarts = up.iter().any(|(.., server)| server.awaits_restart())
                 || world.processes_of(n).any(|id| world.sim().will_start(id));
             let is_joining =
@@ -305,8 +311,33 @@ impl Found<'_> {
                 self.add(Due::Blocked, what);
             } else if are_apart {
                 self.add(Due::Soon, format!("the servers of {} are connecting", cluster.name));
-            } else if !is_led && up.len() * 2 > cluster.servers.len() {
+            } else if is_alone && !is_led && up.len() * 2 > cluster.servers.len() {
                 self.add(Due::Soon, format!("{} is electing a meta leader", cluster.name));
+            }
+        }
+    }
+
+    fn super_clusters(&mut self) {
+        let world = self.world;
+        let runs =
+            |n: usize| world.processes_of(n).any(|id| world.sim().state(id) == Some(ProcState::Up));
+        let all = (0..world.topology().clusters.len())
+            .filter(|n| world.is_in_super_cluster(*n) && runs(*n));
+        let metas: Vec<_> = all.filter_map(|n| world.meta_group(n)).collect();
+        if let Some(meta) = metas.iter().find(|meta| !meta.has_quorum()) {
+            let (needed, servers) = (meta.quorum(), meta.servers);
+            let what = format!(
+                "The super-cluster needs {needed} of its {servers} servers for a meta leader"
+            );
+            // A leader takes a while to notice that it is alone.
+            let is_led = metas.iter().any(|meta| meta.leader.is_some());
+            self.add(if is_led { Due::Soon } else { Due::Blocked }, what);
+        } else if metas.iter().any(|meta| meta.leader.is_none()) {
+            match is_obstructed(world) {
+                true => self.add(Due::Blocked, "Not all clusters reach a meta leader".to_owned()),
+                false => {
+                    self.add(Due::Soon, "the super-cluster is electing a meta leader".to_owned())
+                }
             }
         }
     }

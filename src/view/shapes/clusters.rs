@@ -29,6 +29,7 @@ pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape
         .child(Shape::label(&cluster.name))
         .children(cluster.note.as_ref().map(Shape::label))
         .children(cluster.health.map(|health| self::health(health, cluster.rect)))
+        .children(cluster.warning.as_ref().map(|warning| Shape::pill("wrong", warning)))
 }
 
 /// Draws a cluster's state: a disc, a triangle, or a cross.

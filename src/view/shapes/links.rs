@@ -11,6 +11,7 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
         LinkKind::Route => "link route",
         LinkKind::Access => "link access",
         LinkKind::Leaf => "link leaf",
+        LinkKind::Gateway => "link gateway",
     };
     let state = [
         ("lossy", link.state == LinkState::Lossy),
@@ -24,7 +25,8 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     let (gap, ticks) = fault_sign(link);
     Shape::entity(&link.entity, classes(kind, &state))
         .child(focusable(Shape::path("link__hit", path.clone())))
-        .child(Shape::path("link__line", path))
+        .child(Shape::path("link__line", path.clone()))
+        .children((link.kind == LinkKind::Gateway).then(|| Shape::path("link__core", path)))
         .child(Shape::path("link__gap", gap))
         .child(Shape::path("link__ticks", ticks))
 }

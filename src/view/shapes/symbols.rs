@@ -35,9 +35,11 @@ pub fn symbol_path(symbol: Symbol, r: f64) -> (String, bool) {
 pub const fn sign_path(sign: Sign) -> (&'static str, &'static str) {
     match sign {
         Sign::Leader => ("M-5.5 4l1.8-8 3.7 4.5L3.7-4l1.8 8z", "sign crown"),
-        Sign::ClusterLeader => {
+        Sign::ClusterLeader | Sign::MetaLeader => {
             ("M0-5.5l1.6 3.4 3.7.5-2.7 2.6.7 3.7L0 3l-3.3 1.7.7-3.7-2.7-2.6 3.7-.5z", "sign crown")
         }
+        Sign::Gateway => ("M-7-2h14M-7 2h14", "sign link-sign"),
+        Sign::LeafLink => ("M-7 0h14", "sign link-sign"),
         Sign::Copy => ("M-6-1.2h12v2.4h-12z", "sign level"),
         Sign::Dead => ("M-4.5-4.5l9 9M4.5-4.5l-9 9", "sign fault"),
         Sign::Paused => ("M-6 4.5l3-9M-1.5 4.5l3-9M3 4.5l3-9", "sign hatch"),

@@ -192,7 +192,7 @@ fn duplicates<'a>(
     view: StageContext<'a>,
     owner: &StreamView<'_>,
 ) -> impl Iterator<Item = &'a Duplicate> {
-    view.duplicates.iter().filter(|one| one.cluster == owner.cluster && one.stream == *owner.name)
+    view.duplicates.iter().filter(|one| one.cluster == owner.jetstream && one.stream == *owner.name)
 }
 
 /// Returns what is special about a message, if anything is.

@@ -88,8 +88,33 @@ fn bundle(
     let bend = 0.06 * from.centre().distance(to.centre()).min(300.0);
     let control = Point::new(middle.x, middle.y - bend);
     let way = [rim(from, control), control, rim(to, control)];
-    let (first, others) = pairs.split_first()?;
-    let [a, b] = *first;
+    let (drawn, partly) = bundled(view, pairs, way)?;
+    let ([a, b], told) = (drawn.ends, drawn.state);
+    let connected = pairs.iter().filter(|[a, b]| {
+        world.server(*a).is_some_and(|server| server.router().leafs().any(|leaf| leaf.peer == *b))
+    });
+    let connected = connected.count();
+    let link = world.sim().link(a, b);
+    let drawn = LinkLine { kind: LinkKind::Leaf, connected: connected > 0, ..drawn };
+    let spec = link.map(|link| link.spec).or_else(|| Some(world.cluster_link(a, b)?.link));
+    let usual = if first_line { None } else { spec };
+    let mut drawn = with_label(view, placer, drawn, (link, usual), partly.as_deref());
+    let [one, other] = ends.map(|end| name(view, end));
+    let how = partly.unwrap_or_else(|| words(told, spec));
+    let links = count(pairs.len() as u64, "leaf link");
+    drawn.a11y = format!("{links} between {one} and {other}, {connected} connected: {how}");
+    Some(drawn)
+}
+
+/// Returns one line for the links between several pairs of servers and, if only some are broken, a text that
+/// says how many.
+pub(super) fn bundled(
+    view: StageContext<'_>,
+    pairs: &[[ProcId; 2]],
+    way: [Point; 3],
+) -> Option<(LinkLine, Option<String>)> {
+    let world = view.names.world();
+    let (&[a, b], others) = pairs.split_first()?;
     // The state of the line tells whether all, some or none of the links are broken.
     let states = pairs
         .iter()
@@ -102,18 +127,8 @@ fn bundle(
         }
         _ => LinkState::Lossy,
     };
-    let connected = pairs.iter().filter(|[a, b]| {
-        world.server(*a).is_some_and(|server| server.router().leafs().any(|leaf| leaf.peer == *b))
-    });
-    let connected = connected.count();
-    let link = world.sim().link(a, b);
-    let mut drawn = LinkLine {
-        kind: LinkKind::Leaf,
-        bundled: others.to_vec(),
-        state: told,
-        connected: connected > 0,
-        ..line(view, a, b, way, link)
-    };
+    let mut drawn =
+        LinkLine { bundled: others.to_vec(), state: told, ..line(view, a, b, way, None) };
     for [a, b] in others {
         let entity = Entity::link(*a, *b);
         drawn.selected |= view.selected.is_focus(&entity);
@@ -121,17 +136,11 @@ fn bundle(
     }
     let partly = (told == LinkState::Lossy && broken.len() < pairs.len())
         .then(|| format!("{} of {} broken", broken.len(), pairs.len()));
-    let spec = link.map(|link| link.spec).or_else(|| Some(world.cluster_link(a, b)?.link));
-    let usual = if first_line { None } else { spec };
-    let mut drawn = with_label(view, placer, drawn, (link, usual), partly.as_deref());
-    let [one, other] = ends.map(|end| name(view, end));
-    let how = partly.unwrap_or_else(|| words(told, spec));
-    let links = count(pairs.len() as u64, "leaf link");
-    drawn.a11y = format!("{links} between {one} and {other}, {connected} connected: {how}");
-    Some(drawn)
+    Some((drawn, partly))
 }
 
-fn words(state: LinkState, spec: Option<LinkSpec>) -> String {
+/// Describes the state of a line for screen readers.
+pub(super) fn words(state: LinkState, spec: Option<LinkSpec>) -> String {
     match state {
         LinkState::Ok | LinkState::Lossy => spec.map_or_else(String::new, |s| link_properties(&s)),
         LinkState::Cut => "cut".to_owned(),

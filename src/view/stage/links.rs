@@ -18,7 +18,7 @@ use crate::world::World;
 
 use super::{StageContext, link_bundles};
 
-/// Draws all links: routes, links between clusters, and those between apps and servers.
+/// Draws the links other than gateways: routes, leaf links, and those between apps and servers.
 pub(super) fn draw(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
@@ -74,7 +74,8 @@ fn between_servers(
 ) -> Option<LinkLine> {
     let world = view.names.world();
     let (cluster_a, cluster_b) = (world.cluster_of(a.process)?, world.cluster_of(b.process)?);
-    if is_folded(view, a.process) || is_folded(view, b.process) {
+    let is_gateway = world.gateway_between(a.process, b.process).is_some();
+    if is_gateway || is_folded(view, a.process) || is_folded(view, b.process) {
         return None;
     }
     let link = world.sim().link(a.process, b.process);

@@ -9,6 +9,7 @@ mod consumers;
 mod divergence;
 mod flows;
 mod fullness;
+mod gateways;
 #[cfg(test)]
 mod lesson_tests;
 mod link_bundles;
@@ -91,6 +92,8 @@ pub fn build(
     let names = Names::new(world);
     let streams = world.streams();
     let flows = Flow::among(world, &streams);
+    let selection = selection.map(|entity| names.placed(entity));
+    let selection = selection.as_ref();
     let apps = apps::places(names, places);
     let placed = tapes::places(&streams, places);
     let mut layout = Layout::new(places, hints);
@@ -130,11 +133,15 @@ pub fn build(
             None => panel.note = note(panel, layout, &mut placer),
         }
     }
+    for (n, panel) in clusters.iter_mut().enumerate() {
+        gateways::warn(view, n, panel, &mut placer);
+    }
     // Lines pass under summaries; their labels must not.
     for cluster in layout.clusters.iter().filter(|cluster| cluster.folded) {
         placer.take(cluster.panel);
     }
-    let mut links = links::draw(view, &mut placer, &servers, &apps);
+    let mut links = gateways::draw(view, &mut placer);
+    links.extend(links::draw(view, &mut placer, &servers, &apps));
     let flows = flows::draw(view, &mut placer, &placed);
     links::label_pointed(view, &mut placer, &mut links);
     let vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
@@ -192,6 +199,7 @@ fn clusters(view: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPane
                 note: None,
                 fold: None,
                 health: None,
+                warning: None,
             }
         })
         .collect()

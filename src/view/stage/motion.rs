@@ -16,7 +16,7 @@ use crate::view::caption::{AckMessage, Pull, api_name};
 use crate::view::events::filter::{Appearance, Filter};
 use crate::view::events::related::Related;
 use crate::view::layout::labels::LabelPlacer;
-use crate::view::model::{LinkLine, Packet, Point, Pulse, Rect, Stage};
+use crate::view::model::{LinkKind, LinkLine, Packet, Point, Pulse, Rect, Stage};
 
 /// The number of points in a packet's tail, and the distance between them as a part of the link.
 const TAIL: usize = 9;
@@ -27,6 +27,8 @@ const KEEP_RIGHT: f64 = 4.0;
 const MOST: usize = 300;
 /// The place on its link of a packet that is held by a block.
 const HELD_AT: f64 = 0.42;
+/// The part of its way over a gateway that a packet spends in each of the two panels.
+const IN_PANEL: f64 = 0.25;
 
 /// A visible frame in flight.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -87,7 +89,8 @@ pub fn packets(
             (false, true) => 0.62,
             (false, false) => ease(progress),
         };
-        let (at, heading) = on_line(line, place);
+        let on_way = |t: f64| on_way(stage, line, [from, to], t);
+        let (at, heading) = on_way(place);
         let highlighted =
             is_traced(frame) || [selected, pointed].iter().any(|r| r.event(names, flight.sent));
         let tail = if held { 0 } else { TAIL };
@@ -100,7 +103,7 @@ pub fn packets(
             trail: (1..=tail)
                 .map(|n| place - TAIL_STEP * n as f64)
                 .take_while(|t| *t > 0.0)
-                .map(|t| on_line(line, t).0)
+                .map(|t| on_way(t).0)
                 .collect(),
             progress,
             tag: None,
@@ -131,6 +134,30 @@ fn is_traced(frame: &Frame) -> bool {
 fn progress(flight: &Flight, now: Time) -> f64 {
     let whole = flight.arrives.since(flight.leaves).0.max(1) as f64;
     (now.since(flight.leaves).0 as f64 / whole).clamp(0.0, 1.0)
+}
+
+/// Returns the place and direction of a packet between two processes. The line of a gateway joins panels, so
+/// a packet goes from its server to that line first, and from there to the other server last.
+fn on_way(
+    stage: &Stage,
+    line: (&LinkLine, bool),
+    [from, to]: [ProcId; 2],
+    t: f64,
+) -> (Point, Point) {
+    let centre = |server: ProcId| {
+        let hex = stage.servers.iter().find(|hex| hex.process == server);
+        hex.filter(|_| line.0.kind == LinkKind::Gateway).map(|hex| hex.centre)
+    };
+    let (Some(start), Some(end)) = (centre(from), centre(to)) else { return on_line(line, t) };
+    let straight =
+        |a: Point, b: Point, t: f64| (a.lerp(b, t), Point::new(b.x - a.x, b.y - a.y).unit());
+    if t < IN_PANEL {
+        straight(start, on_line(line, 0.0).0, t / IN_PANEL)
+    } else if t > 1.0 - IN_PANEL {
+        straight(on_line(line, 1.0).0, end, (t - 1.0 + IN_PANEL) / IN_PANEL)
+    } else {
+        on_line(line, (t - IN_PANEL) / (1.0 - 2.0 * IN_PANEL))
+    }
 }
 
 /// Returns the place and direction of a packet, to the right of its link.

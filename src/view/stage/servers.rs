@@ -81,6 +81,7 @@ pub(super) fn draw(
                 crowned: crowned && state == UpState::Up,
                 leads: said.map(|text| spread(text, *centre, radius)),
                 meta_leader,
+                in_super_cluster: world.is_in_super_cluster(n),
                 cross: (state == UpState::Down).then(|| crown(*centre, radius)),
                 mark: wrong(view, (process, state), (*centre, radius), beside(layout, *centre)),
                 bars: match layout.folded {

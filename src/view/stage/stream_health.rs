@@ -16,6 +16,7 @@ const CALLS: usize = 40;
 /// An acknowledged message.
 #[derive(Debug, Clone, PartialEq)]
 pub(in crate::view) struct Acked {
+    /// The first cluster of the stream's JetStream.
     cluster: usize,
     stream: String,
     seq: u64,
@@ -38,7 +39,7 @@ pub(super) struct StreamHealth {
 pub(super) fn acked(world: &World) -> Vec<Acked> {
     let mut found = Vec::new();
     for (process, _, client) in world.clients() {
-        let own = world.cluster_of(process).unwrap_or(0);
+        let own = world.jetstream_of(process);
         for (_, op) in client.ops().rev().take(CALLS).filter(|(_, op)| op.part_of.is_none()) {
             let Some(Outcome::Acked { acks, .. }) = op.outcome.as_deref() else { continue };
             for ack in acks {
@@ -120,7 +121,7 @@ fn lost(stream: &StreamView<'_>, acked: &[Acked]) -> (u64, u64) {
     let Some(best) = stream.best() else { return (0, 0) };
     let created = best.stream.created();
     let own = acked.iter().filter(|ack| {
-        ack.cluster == stream.cluster && ack.stream == **stream.name && ack.since >= created
+        ack.cluster == stream.jetstream && ack.stream == **stream.name && ack.since >= created
     });
     let mut seqs: Vec<u64> = own.map(|ack| ack.seq).collect();
     seqs.sort();

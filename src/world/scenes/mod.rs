@@ -3,6 +3,7 @@
 mod config_bucket;
 mod object_store;
 mod one_order;
+mod super_cluster;
 mod three_retentions;
 mod two_regions;
 mod whole_picture;
@@ -18,6 +19,7 @@ use crate::nats::api::AckPolicy;
 pub use config_bucket::config_bucket;
 pub use object_store::object_store;
 pub use one_order::one_order;
+pub use super_cluster::super_cluster;
 pub use three_retentions::three_retentions;
 pub use two_regions::two_regions;
 pub use whole_picture::whole_picture;
@@ -70,6 +72,7 @@ pub const ALL: &[Scene] = &[
     config_bucket::SCENE,
     object_store::SCENE,
     two_regions::SCENE,
+    super_cluster::SCENE,
     whole_picture::SCENE,
 ];
 

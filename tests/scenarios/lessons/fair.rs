@@ -38,6 +38,7 @@ const RIGHT: &[(u32, usize, &str)] = &[
     (20, 2, "cli-eu-west> nats pub orders.other other"),
     (20, 2, "cli-ap-south> nats pub orders.other other"),
     (20, 3, "kv put config db.host other"),
+    (22, 1, "fault heal all"),
     (23, 1, "fault heal all"),
 ];
 

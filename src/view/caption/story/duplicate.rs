@@ -31,7 +31,7 @@ pub(super) fn acked<'a>(cx: &Context<'a>, subject: &'a str, ack: &PubAck) -> Opt
 fn original(cx: &Context<'_>, stream: &str, seq: u64) -> Option<u64> {
     cx.names().world().duplicates().iter().find_map(|duplicate| {
         let (first, later) = duplicate.seqs.split_first()?;
-        let is_here = duplicate.cluster == cx.cluster() && *duplicate.stream == *stream;
+        let is_here = duplicate.cluster == cx.jetstream() && *duplicate.stream == *stream;
         (is_here && later.contains(&seq)).then_some(*first)
     })
 }

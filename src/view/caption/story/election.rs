@@ -2,14 +2,17 @@
 
 use std::sync::Arc;
 
-use crate::server::Note;
+use crate::server::{META, Note};
 use crate::view::caption::note::has_resigned;
 
 use super::words::Word;
-use super::{Context, Template, lost, template, unanswered, warning};
+use super::{Context, Template, gateway, lost, template, unanswered, warning};
 
 /// Returns the story of an election, or of lost leadership.
 pub(super) fn elects<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
+    if **note.group()? == *META {
+        return gateway::meta_election(cx, note);
+    }
     let name = stream_of(cx, note.group()?)?;
     let words = [Word::Me, Word::Plain(cx.cluster(), name)];
     let [me, stream] = words;
@@ -63,10 +66,10 @@ fn takes_over<'a>(cx: &Context<'a>, stream: Word<'a>) -> Option<Template<'a>> {
 
 /// Returns the stream of a Raft group.
 pub(super) fn stream_of<'a>(cx: &Context<'a>, group: &str) -> Option<&'a Arc<str>> {
-    let cluster = cx.cluster();
+    let jetstream = cx.jetstream();
     let streams = cx.names().world().streams();
     let found = streams
         .iter()
-        .find(|view| view.cluster == cluster && view.group.is_some_and(|of| **of == *group));
+        .find(|view| view.jetstream == jetstream && view.group.is_some_and(|of| **of == *group));
     Some(found?.name)
 }

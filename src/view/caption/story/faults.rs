@@ -8,7 +8,7 @@ use crate::world::{self, Growth, NodeInput, NodeTimer};
 
 use super::call::has_restarted;
 use super::words::Word;
-use super::{Context, Template, app_start, divergence, template, warning};
+use super::{Context, Template, app_start, divergence, gateway, template, warning};
 
 pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     let (me, place) = (Word::Me, cx.event.place);
@@ -33,6 +33,9 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
                 template(91, "{} stops|{} has shut down in good order", &[me])
             }
             (2.., _) if are_all(cx) => {
+                if let Some(story) = gateway::loses_majority(cx) {
+                    return Some(story);
+                }
                 let cluster = Word::Cluster(cx.cluster());
                 match leaves_apps_behind(cx) {
                     true => warning(
@@ -83,6 +86,9 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             template(72, text, &[me])
         }
         EventKind::LinkCut { peer } => match links(cx, *peer) {
+            Links::Gateway(words) => {
+                warning(90, "gateway cut|The gateway between {} and {} is cut", &words)
+            }
             Links::One(words) => warning(90, "link cut|The link between {} and {} is cut", &words),
             Links::Clusters(words) => {
                 warning(90, "links cut|The links between {} and {} are cut", &words)
@@ -90,6 +96,9 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             Links::Several(count) => warning(90, "links cut|{} links are cut", &[count]),
         },
         EventKind::LinkHealed { peer } => match links(cx, *peer) {
+            Links::Gateway(words) => {
+                template(66, "gateway works|The gateway between {} and {} works again", &words)
+            }
             Links::One(words) => {
                 template(66, "link works|The link between {} and {} works again", &words)
             }
@@ -228,11 +237,18 @@ enum Links<'a> {
     One([Word<'a>; 2]),
     /// All links between two clusters.
     Clusters([Word<'a>; 2]),
+    /// All links between two clusters of a super-cluster.
+    Gateway([Word<'a>; 2]),
     Several(Word<'a>),
 }
 
 fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
     let (here, there) = (cx.cluster(), cx.names().world().cluster_of(peer).unwrap_or(0));
+    let world = cx.names().world();
+    let pairs = world.processes_of(here).count() * world.processes_of(there).count();
+    if world.gateway_between(cx.event.place, peer).is_some() && cx.alike().len() == pairs {
+        return Links::Gateway([Word::Cluster(here), Word::Cluster(there)]);
+    }
     match cx.alike().len() as u64 {
         1 => Links::One([Word::Me, Word::Who(peer)]),
         _ if here != there => Links::Clusters([Word::Cluster(here), Word::Cluster(there)]),

@@ -12,7 +12,7 @@ use crate::world::{Event, Note};
 use super::call::is_routine;
 use super::nouns::noun;
 use super::words::Word;
-use super::{Context, Template, template, unanswered, warning};
+use super::{Context, Template, gateway, template, unanswered, warning};
 
 /// Returns the story of an arrival if the message is forwarded to its stream, or if it has no subscriber.
 pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
@@ -30,6 +30,9 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
     if is_all && message.reply.is_none() && Class::of_frame(frame) == Class::Publish {
         let text = "gone|No one is subscribed to {}, so {} is gone";
         return warning(88, text, &[Word::Code(&message.subject), Word::The(&message.subject)]);
+    }
+    if let Some(story) = gateway::routes(cx, frame) {
+        return Some(story);
     }
     cx.step.events().find_map(|event| {
         let EventKind::Sent { to, frame, .. } = &event.kind else { return None };

@@ -16,6 +16,7 @@ mod divergence;
 mod duplicate;
 mod election;
 mod faults;
+mod gateway;
 mod in_flight;
 mod key_change;
 mod lost;
@@ -121,6 +122,11 @@ impl<'a> Context<'a> {
     /// Returns the cluster where it happened.
     fn cluster(&self) -> usize {
         self.names().world().cluster_of(self.event.place).unwrap_or(0)
+    }
+
+    /// Returns the JetStream of that cluster.
+    fn jetstream(&self) -> usize {
+        self.names().world().jetstream_of(self.event.place)
     }
 
     /// Returns a stream of that cluster.

@@ -8,7 +8,7 @@ use crate::client::{Call, Dialect};
 use crate::jetstream::raft;
 use crate::kernel::EventKind;
 use crate::nats::api::Retention;
-use crate::server::{Frame, META, Note, Removal, RouteOp};
+use crate::server::{META, Note, Removal};
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content::newest;
 use crate::world::StreamView;
@@ -379,7 +379,7 @@ fn arrived<'a>(cx: &Context<'a>) -> Option<(&'a str, bool)> {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
         let (.., frame) = cx.names().sent(*sent)?;
         let subject = frame.copied_subject().filter(|subject| noun(subject) != "chunk")?;
-        let Frame::Route(RouteOp::Raft(raft)) = frame else { return None };
+        let raft = frame.raft()?;
         let raft::Message::Append { entries, commit, .. } = &raft.message else { return None };
         Some((subject, entries.last()?.index <= *commit))
     })

@@ -35,7 +35,7 @@ pub(super) enum Word<'a> {
     Receivers,
     /// A cluster.
     Cluster(usize),
-    /// A stream; with its cluster if another cluster has a stream of that name.
+    /// A stream; with its cluster if another JetStream has a stream of that name.
     Stream(usize, &'a Arc<str>),
     /// A stream, if the sentence already names its cluster.
     Plain(usize, &'a Arc<str>),
@@ -104,13 +104,14 @@ impl Word<'_> {
                 let mut called =
                     BucketKind::of_name(name).map_or(&***name, BucketKind::name).to_owned();
                 let streams = names.world().streams();
+                let jetstream = names.world().topology().jetstream_of(*cluster);
                 if matches!(self, Self::Stream(..))
-                    && streams.iter().any(|s| s.cluster != *cluster && s.name == *name)
+                    && streams.iter().any(|s| s.jetstream != jetstream && s.name == *name)
                 {
                     called = format!("{called} in {}", names.cluster(*cluster));
                 }
                 let entity = Entity::Stream { cluster: *cluster, name: Arc::clone(name) };
-                return out.entity(entity, &called);
+                return out.entity(names.placed(&entity), &called);
             }
             Self::Code(code) => return out.code(code),
             Self::Value(value) => return out.code(&escaped(value, VALUE)),

@@ -1,0 +1,63 @@
+//! Three regions that gateways join to one JetStream.
+
+use serde_json::json;
+
+use crate::kernel::{LinkSpec, Span};
+use crate::world::{Cluster, ClusterLink};
+
+use super::{ClientSpec, FirstAction, FirstStep, Role, Scene, Topology, api, client};
+
+pub(super) const SCENE: Scene = Scene {
+    name: "super-cluster",
+    title: "A super-cluster",
+    about: "Gateways join three regions to one JetStream with one meta leader. Each region keeps its own \
+            orders, and ALL-ORDERS collects them by name alone.",
+    first_step: FirstStep {
+        label: "Publish an order",
+        hint: "in Europe, and follow it into ALL-ORDERS.",
+        action: FirstAction::Publish("shop-eu"),
+    },
+    tries: &[
+        "Press Publish on shop-eu. The order is stored in eu-west, and only its copy crosses a gateway.",
+        "Select a gateway and cut it. Publish at both ends, then heal it.",
+        "Select ORDERS-AP and move it to another region. Its shop keeps publishing.",
+        "Let one region go dark: six of nine servers keep a meta leader. Then kill two more servers.",
+    ],
+    topology: super_cluster,
+};
+
+/// The regions, each with the short name of its servers, its shop and its stream.
+const REGIONS: [(&str, &str); 3] = [("us-east", "us"), ("eu-west", "eu"), ("ap-south", "ap")];
+/// The gateways, each with its latency in milliseconds.
+const GATEWAYS: [(&str, &str, u64); 3] =
+    [("eu-west", "us-east", 45), ("ap-south", "us-east", 95), ("ap-south", "eu-west", 60)];
+
+/// Returns three clusters of three servers, each with a shop and its orders, and an aggregate in the first.
+pub fn super_cluster() -> Topology {
+    let mut topology = Topology::single(REGIONS[0].0, &[]);
+    let usual = topology.clusters.remove(0);
+    topology.clients = vec![client("cli", REGIONS[0].0, "us2", Role::Console)];
+    for (region, short) in REGIONS {
+        let servers = (1..=3).map(|n| format!("{short}{n}")).collect();
+        topology.clusters.push(Cluster { name: region.to_owned(), servers, ..usual.clone() });
+        topology.clients.push(ClientSpec {
+            publishes: Some((format!("orders.{short}"), "{\"id\":{{Count}}}".to_owned())),
+            ..client(&format!("shop-{short}"), region, &format!("{short}1"), Role::Publisher)
+        });
+    }
+    topology.links = Vec::from(GATEWAYS.map(|(from, to, ms)| ClusterLink {
+        link: LinkSpec::latency(Span::millis(ms)),
+        ..ClusterLink::gateway(from, to)
+    }));
+    let names = REGIONS.map(|(_, short)| format!("ORDERS-{}", short.to_uppercase()));
+    for (name, (region, short)) in names.iter().zip(REGIONS) {
+        let (subject, placement) = (format!("orders.{short}"), json!({ "cluster": region }));
+        let config =
+            json!({"name": name, "subjects": [subject], "num_replicas": 3, "placement": placement});
+        topology.setup.push(api(&format!("STREAM.CREATE.{name}"), &config.to_string()));
+    }
+    let sources = names.map(|name| json!({ "name": name }));
+    let all = json!({ "name": "ALL-ORDERS", "num_replicas": 3, "sources": sources });
+    topology.setup.push(api("STREAM.CREATE.ALL-ORDERS", &all.to_string()));
+    topology
+}

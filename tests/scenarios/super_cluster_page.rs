@@ -1,0 +1,160 @@
+//! A super-cluster on the page: its gateways, its meta leader, and what the captions say about them.
+
+use windtunnel::kernel::{LinkSpec, Span};
+use windtunnel::view::model::{LayoutHints, LinkKind, LinkLine, LinkState, Rect, Sign, Stage};
+use windtunnel::view::{Entity, Player, PlayerCommand};
+use windtunnel::world::scenes::super_cluster;
+use windtunnel::world::{ClientSpec, Role, Topology, World};
+
+/// The stage of the sandbox, of a lesson, of an embed, and of a phone.
+const SIZES: [(f64, f64); 4] = [(1280.0, 480.0), (860.0, 520.0), (700.0, 340.0), (390.0, 480.0)];
+
+/// Returns a player of a super-cluster with one server and a console in each of these clusters.
+fn player(clusters: &[&str]) -> Player {
+    let mut topology = Topology::single(clusters[0], &[&format!("{}1", clusters[0])]);
+    topology.clients.push(ClientSpec::new("cli", clusters[0], Role::Console));
+    for name in &clusters[1..] {
+        topology.clusters.extend(Topology::single(name, &[&format!("{name}1")]).clusters);
+        topology.join_super_cluster(name, clusters[0], LinkSpec::latency(Span::millis(40)));
+        topology.clients.push(ClientSpec::new(&format!("cli-{name}"), name, Role::Console));
+    }
+    Player::new(World::new(topology).unwrap())
+}
+
+/// Watches an action to its end, and returns its captions, one a line.
+fn watch(player: &mut Player) -> String {
+    let mut said: Vec<String> = Vec::new();
+    for _ in 0..400 {
+        let goes_on = player.tick(250.0);
+        said.push(player.view_model().caption.text());
+        if !goes_on {
+            said.dedup();
+            return said.join("\n");
+        }
+    }
+    panic!("the action does not end: {:?}", said.last());
+}
+
+fn enter(player: &mut Player, line: &str) -> String {
+    player.enter(line);
+    watch(player)
+}
+
+fn printed(player: &Player) -> String {
+    let (_, output) = player.console_output().pop().unwrap();
+    output.lines.iter().map(|line| format!("{}\n", line.text)).collect()
+}
+
+fn gateways(stage: &Stage) -> Vec<&LinkLine> {
+    stage.links.iter().filter(|link| link.kind == LinkKind::Gateway).collect()
+}
+
+#[test]
+fn every_gateway_of_a_mesh_has_a_text_and_crosses_no_panel() {
+    let scene = Player::new(World::new(super_cluster()).unwrap());
+    for (mut player, count) in [(scene, 3), (player(&["us", "eu", "ap", "sa"]), 6)] {
+        for (width, height) in SIZES {
+            player.dispatch(PlayerCommand::SetHints(LayoutHints {
+                width,
+                height,
+                ..player.hints()
+            }));
+            let stage = player.view_model().stage;
+            assert_eq!(gateways(&stage).len(), count);
+            assert!(stage.links.iter().all(|link| link.kind != LinkKind::Leaf));
+            assert!(
+                [Sign::Gateway, Sign::MetaLeader]
+                    .iter()
+                    .all(|sign| stage.legend.signs.contains(sign))
+            );
+            assert_eq!(stage.servers.iter().filter(|server| server.starred()).count(), 1);
+            for link in gateways(&stage) {
+                let case = format!("{} at {width}", link.a11y);
+                assert!(link.pill.is_some() && link.connected, "{case}");
+                for at in (1..20).map(|n| link.point(f64::from(n) / 20.0)) {
+                    let at = Rect::new(at.x, at.y, 0.0, 0.0);
+                    assert!(stage.view.contains(&at), "{case}");
+                    assert!(
+                        stage.clusters.iter().all(|cluster| !cluster.rect.contains(&at)),
+                        "{case}"
+                    );
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn an_order_of_the_scene_gets_into_the_aggregate_and_then_the_page_rests() {
+    let mut player = Player::new(World::new(super_cluster()).unwrap());
+    let (shop, before) = (player.world().process("shop-eu").unwrap(), player.world().now());
+    player.dispatch(PlayerCommand::Press(shop));
+    let said = watch(&mut player);
+    assert!(said.contains("ALL-ORDERS") && !said.contains("meta"), "{said}");
+    assert!(player.world().now().since(before) < Span::secs(2), "{said}");
+    let stage = player.view_model().stage;
+    assert_eq!(stage.tapes.iter().map(|tape| tape.messages).sum::<u64>(), 2);
+    assert_eq!(stage.flows.len(), 3);
+}
+
+#[test]
+fn the_captions_say_why_a_message_crosses_or_stays() {
+    let mut player = player(&["us", "eu"]);
+    let mut tells = |line: &str, wanted: &str| {
+        let said = enter(&mut player, line);
+        assert!(said.contains(wanted), "{line}: {said}");
+        // Interest takes its time to cross.
+        player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(1)));
+        watch(&mut player);
+    };
+    tells("nats stream add ORDERS --subjects 'orders.>' --cluster eu --defaults", "");
+    tells("nats pub -J orders.new x", "crosses the gateway to eu, where ORDERS takes it");
+    tells("app add subscriber far --cluster eu --set subject=jobs --set queue=workers", "");
+    tells("nats pub jobs x", "workers has no member in us");
+    tells("app add subscriber near --cluster us --set subject=jobs --set queue=workers", "");
+    tells("nats pub jobs x", "prefers a member in its own cluster");
+}
+
+#[test]
+fn a_cut_gateway_and_the_lack_of_a_meta_leader_are_shown() {
+    let mut player = player(&["us", "eu"]);
+    enter(&mut player, "nats server report jetstream");
+    let report = printed(&player);
+    assert!(
+        report.matches("RAFT Meta Group").count() == 1 && !report.contains("WARNING"),
+        "{report}"
+    );
+    let gateway = gateways(&player.view_model().stage)[0].entity.clone();
+    let mut inspection =
+        windtunnel::view::inspect::inspect(player.world(), &gateway, 1, &[]).unwrap();
+    player.dispatch(PlayerCommand::ApplyInput(inspection.actions.remove(0).input));
+    let said = watch(&mut player);
+    assert!(said.contains("The gateway between"), "{said}");
+    player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(30)));
+    watch(&mut player);
+    let stage = player.view_model().stage;
+    assert_eq!(gateways(&stage)[0].state, LinkState::Cut);
+    assert!(
+        stage
+            .clusters
+            .iter()
+            .all(|one| one.warning.is_some() && one.a11y.contains("no meta leader"))
+    );
+    let said = enter(&mut player, "fault heal all");
+    assert!(said.contains("is the meta leader now"), "{said}");
+    assert!(player.view_model().stage.clusters.iter().all(|one| one.warning.is_none()));
+}
+
+#[test]
+fn a_stream_that_moves_stays_selected() {
+    let mut player = player(&["us", "eu"]);
+    enter(&mut player, "nats stream add ORDERS --subjects 'orders.>' --defaults");
+    let orders = |cluster| Entity::Stream { cluster, name: "ORDERS".into() };
+    player.dispatch(PlayerCommand::Select(Some(orders(0))));
+    enter(&mut player, "nats stream edit ORDERS --cluster eu -f");
+    let stage = player.view_model().stage;
+    assert_eq!(
+        stage.tapes.iter().map(|tape| (&tape.entity, tape.selected)).collect::<Vec<_>>(),
+        [(&orders(1), true)]
+    );
+}
