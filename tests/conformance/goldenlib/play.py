@@ -57,6 +57,8 @@ class Player(Recorder):
             out["stream_seq"] = {"$int": True}  # a new leader may find another start (known.json)
         if key == "state" and isinstance(v, dict) and str(v.get("last_ts")).startswith("1754-"):
             out["last_ts"] = {"$any": True}  # there was none yet (known.json)
+        if key == "state" and not self.alone and self.changes and v.get("messages") == 0:
+            out["last_ts"] = {"$any": True}  # lost when an empty stream moves (known.json)
         if key == "state" and isinstance(v, dict) and v.get("last_seq") == 0:
             out["first_seq"] = {"$int": [0, 1]}  # which one depends on what was asked of the empty stream
         return out

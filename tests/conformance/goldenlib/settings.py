@@ -38,10 +38,10 @@ class Settings(Moves):
         self.moves = [[call("connect"), *(call("sub", "in." + name, "in." + name) for name in ("C", "D", "P", "get")),
                        call("sub", "in.r", "r.>")]]
         feature = self.r.choice([{}] + [{name: True} for name in UNLOCKS])
+        self.asked.update(feature)
         for count in (5, 2, 0):  # until one is accepted
             config = {"name": "S", "subjects": ["s.*"], **feature, **self.stream_fields("S", count, odd=0.05)}
             self.moves.append([call("api", "STREAM.CREATE.S", config), self.calm(500)])
-        self.asked.update(feature)
         moves = [(self.publish, 25), (self.create, 8), (self.update, 8), (self.consumer, 12), (self.update_consumer, 6),
                  (self.pull, 8), (self.ack, 5), (self.read, 10), (self.remove, 3), (self.request, 2),
                  (self.update_missing, 8)]
@@ -68,6 +68,8 @@ class Settings(Moves):
     def stream_fields(self, name, count, odd=0.25):
         # Whether S can be copied must not depend on when it is created or updated.
         fields = self.draw(STREAM, count, odd, STREAM_NEEDS, without=("mirror", "sources") if name == "S" else ())
+        if self.three and "allow_msg_counter" in {**self.asked, **fields}:
+            fields.pop("subject_delete_marker_ttl", None)  # only a real cluster refuses that (docs/simplified.md)
         if name == "S":
             self.asked.update(fields)
         return fields
