@@ -30,7 +30,7 @@ mod whereabouts;
 use std::sync::Arc;
 
 use crate::kernel::{Span, Time};
-use crate::world::World;
+use crate::world::{StreamView, World};
 
 use messages::{MessageId, Messages};
 use series::Buckets;
@@ -57,7 +57,8 @@ pub struct Results {
     pub faults: Vec<FaultSpan>,
     /// The longest outages, longest first.
     pub outages: Vec<Outage>,
-    /// The streams that have no leader at the end, while a fault lasts. No client need have noticed.
+    /// The streams that have no leader at the end, while a fault lasts, unless a promoted mirror has taken
+    /// over. No client need have noticed.
     pub leaderless: Vec<Arc<str>>,
     /// True if a mirror was promoted.
     pub has_promotion: bool,
@@ -155,11 +156,17 @@ impl World {
         record.finish(self);
         let (lost, unreachable) = whereabouts::missing(self, &record);
         let streams = if record.faults.is_any_active() { self.streams() } else { Vec::new() };
-        let leaderless = streams.iter().filter(|view| view.leader().is_none());
+        let divergences = self.divergences();
+        let is_replaced = |view: &StreamView<'_>| {
+            let mut origins = divergences.iter().map(|one| &one.origin);
+            origins.any(|origin| origin.cluster == view.cluster && origin.name == view.name)
+        };
+        let leaderless =
+            streams.iter().filter(|view| view.leader().is_none() && !is_replaced(view));
         Results {
             leaderless: leaderless.map(|view| Arc::clone(view.name)).collect(),
             has_promotion: !record.failovers.is_empty(),
-            diverged: self.divergences().iter().flat_map(Divergence::messages).collect(),
+            diverged: divergences.iter().flat_map(Divergence::messages).collect(),
             start: record.buckets.start(),
             end: Moment::of(self),
             latency: record.buckets.mean_latency(),

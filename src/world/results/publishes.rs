@@ -11,6 +11,7 @@ use crate::nats::api::PubAck;
 use crate::nats::{Message, NO_RESPONDERS, Subject};
 use crate::world::World;
 
+use super::failovers::Failovers;
 use super::messages::{MessageId, Messages, Promise, StreamKey, digest};
 use super::outages::Outages;
 use super::placements::Placements;
@@ -231,7 +232,7 @@ impl Publishes {
     /// is their first ack.
     pub(super) fn arrived(
         &mut self,
-        messages: &mut Messages,
+        (messages, failovers): (&mut Messages, &Failovers),
         (client, sent): (ProcId, EventId),
         moment: Moment,
     ) -> Option<(Span, u64)> {
@@ -249,6 +250,12 @@ impl Publishes {
             return None;
         };
         self.outages.answered(attempt.publisher(), attempt.sent.at, moment.at);
+        // A promoted mirror answers in place of its origin, which may have another name.
+        for (_, origin) in attempt.stored_in.iter().flat_map(|stream| failovers.origins_of(stream))
+        {
+            let publisher = (Arc::clone(&attempt.name), Arc::clone(origin));
+            self.outages.answered(publisher, attempt.sent.at, moment.at);
+        }
         let ids = self.answered_with(&attempt);
         if let Some(error) = ack.error {
             let outcome = Outcome::Rejected((*error.description).into());

@@ -93,7 +93,7 @@ impl Record {
     }
 
     fn read_event(&mut self, world: &World, event: &Event) {
-        let Self { messages, publishes, placements, .. } = self;
+        let Self { messages, publishes, placements, failovers, .. } = self;
         let (place, moment) = (event.place, Moment::of(world));
         let jetstream = || world.jetstream_of(place);
         match &event.kind {
@@ -119,7 +119,8 @@ impl Record {
                 }
             }
             EventKind::Arrived { sent, .. } => {
-                if let Some((latency, count)) = publishes.arrived(messages, (place, *sent), moment)
+                if let Some((latency, count)) =
+                    publishes.arrived((messages, failovers), (place, *sent), moment)
                 {
                     self.buckets.add_acks(moment.at, latency, count);
                 }

@@ -2,6 +2,7 @@
 
 use super::actions::{ends_with, run};
 use super::*;
+use crate::client::{Call, Draft};
 use crate::view::model::{Section, Sign};
 use crate::view::{Entity, inspect};
 use crate::world::results::Count;
@@ -251,4 +252,30 @@ fn the_revisions_of_a_promoted_bucket_are_marked() {
         ],
     );
     assert_eq!((counts(&world), marked(&world)), ([1, 1, 0, 0], vec![vec![2]; 2]));
+}
+
+#[test]
+fn an_outage_ends_when_a_mirror_of_another_name_has_taken_over() {
+    let mut world = small();
+    typed(
+        &mut world,
+        &[
+            "stream add ORDERS --subjects orders.> --defaults",
+            r#"web> nats stream add COPY --mirror '{"name":"ORDERS","domain":"us-east"}' --defaults"#,
+            "fault dark us-east",
+            "app move checkout eu-west",
+        ],
+    );
+    let message =
+        Draft { subject: "orders.new".into(), text: "in vain".into(), ..Draft::default() };
+    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    world.try_apply_input(&Input::Call { client: "checkout".into(), call }).unwrap();
+    pass(&mut world, 1);
+    assert_eq!(world.results().leaderless, ["ORDERS".into()]);
+
+    let promote = "web> nats stream edit COPY --no-mirror --subjects orders.> -f";
+    typed(&mut world, &[promote, "checkout> nats pub -J orders.new stored"]);
+    let results = world.results();
+    assert!(results.leaderless.is_empty());
+    assert!(matches!(&results.outages[..], [outage] if outage.is_over), "{:?}", results.outages);
 }
