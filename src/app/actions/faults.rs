@@ -86,7 +86,9 @@ fn OfSelection(done: Trigger) -> impl IntoView {
         let stage = &model.stage;
         let servers = stage.servers.iter().map(|one| (one.entity.id(), one.full_name.to_string()));
         let apps = stage.apps.iter().map(|one| (one.entity.id(), one.name.text.clone()));
-        let mut all: Vec<(String, String)> = servers.chain(apps).collect();
+        let regions =
+            stage.clusters.iter().map(|one| (one.entity.id(), format!("all of {}", one.name.text)));
+        let mut all: Vec<(String, String)> = regions.chain(servers).chain(apps).collect();
         let selected = model.inspection.as_ref().map(|of| (of.entity.id(), of.title.clone()));
         all.extend(selected.filter(|(id, _)| all.iter().all(|(other, _)| other != id)));
         all
@@ -105,7 +107,7 @@ fn OfSelection(done: Trigger) -> impl IntoView {
         <section class="fault-list__part">
             <label class="kick" for="fault-target">"Break one thing"</label>
             <select id="fault-target" on:change=move |event| player.select(Entity::from_id(&event_target_value(&event)))>
-                <option value="">"Choose a server or an app…"</option>
+                <option value="">"Choose a region, server or app…"</option>
                 {move || things.get().into_iter().map(option).collect_view()}
             </select>
             {buttons(player, actions, done)}
