@@ -152,7 +152,7 @@ impl Stream {
         }
         match self.check_batch(leader, &messages, arrival) {
             Ok(messages) => {
-                let (id, reply) = (id.into(), message.reply.clone());
+                let (id, reply) = (id.into(), message.reply);
                 PublishDecision::Command(StreamCommand::Batch(Batch { id, reply, messages }))
             }
             Err(error) => {

@@ -238,8 +238,9 @@ impl Router {
         let cluster = Arc::clone(self.config.cluster_of(peer));
         match (op, self.routes.gateways.outbound.get_mut(&cluster)) {
             (GatewayOp::Sub { subject, queue }, Some(out)) => {
-                if out.interest.insert((Arc::clone(&subject), queue.clone())) {
-                    return vec![Change::Gateway((subject, queue), cluster, true)];
+                let key = (subject, queue);
+                if out.interest.insert(key.clone()) {
+                    return vec![Change::Gateway(key, cluster, true)];
                 }
             }
             (GatewayOp::Unsub { subject, queue }, Some(out)) => {
