@@ -22,8 +22,14 @@ fn a_subject_is_addressed_to_the_api_to_a_bucket_or_to_its_subscribers() {
         ("$JS.API.CONSUMER.MSG.NEXT.S.c", "$JS.API.CONSUMER.MSG.NEXT.S.c", false, false),
     ] {
         let expected = Address { subject: subject.into(), is_mapped, is_api };
-        assert_eq!(router().address(&to.into(), Origin::Internal), expected, "{to}");
+        assert_eq!(router().address(&to.into(), FROM_ROUTE), expected, "{to}");
     }
+}
+
+#[test]
+fn a_server_cannot_address_its_own_domain_by_name() {
+    let address = router().address(&"$JS.hub.API.STREAM.INFO.S".into(), Origin::Internal);
+    assert!(!address.is_mapped && !address.is_api);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use crate::lesson::Lesson;
 use crate::view::model::lesson::{LessonItem, NextStep};
 use crate::view::model::{AppIcon, CellKind, LinkKind, Rect, Sign};
 use crate::view::{LessonCommand, Player, PlayerCommand};
-use crate::world::{Input, scenes};
+use crate::world::{Growth, Input, scenes};
 
 /// The stage of the sandbox, of a lesson, and of a phone.
 const SIZES: [(f64, f64); 3] = [(1280.0, 480.0), (860.0, 520.0), (358.0, 236.0)];
@@ -210,7 +210,10 @@ fn a_folded_cluster_names_its_duplicates_and_deliveries() {
         let mut words = Vec::new();
         play(file, |world| {
             // Only one of several clusters can be folded.
-            let mut slots = Slots::new([3, 1]);
+            let world = &mut world.clone();
+            let second = Growth::AddRegion { name: "other".into(), servers: 1, link: None };
+            world.try_apply_input(&Input::Grow(second)).unwrap();
+            let mut slots = slots(world);
             slots.fold(0, true);
             let stage = build(world, &mut slots, hints(SIZES[0]), None, None, &[]);
             let lines = stage.tapes.into_iter().flat_map(|tape| tape.line);
