@@ -84,7 +84,9 @@ fn the_first_leaf_restarts_its_hub_and_the_second_does_not() {
     let mut cluster = with_messages(3, R3);
     assert!(cluster.grow(leaf("eu", 3)).contains("restart, one after the other"));
     assert_eq!(cluster.exits(), 3);
-    assert_eq!(cluster.grow(leaf("ap", 1)), "");
+    assert!(
+        cluster.grow(leaf("ap", 1)).starts_with("ap reaches the other regions only through c.")
+    );
     assert_eq!(cluster.exits(), 3);
     for (at, console) in [(1, "cli-eu"), (2, "cli-ap")] {
         let mirror = r#"{"name":"M","mirror":{"name":"S","external":{"api":"$JS.c.API"}}}"#;

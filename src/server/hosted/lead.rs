@@ -75,6 +75,7 @@ impl HostedStream {
         self.stream.forget_old_ids(wall);
         let removed = self.stream.reconfigure(Arc::clone(config));
         self.stream.forget_old_ids(wall);
+        self.previous_config = Some(before);
         cx.note(Note::StreamUpdated { stream: Arc::clone(&self.name) });
         self.removed(removed, Removal::Limit, effects);
     }

@@ -27,7 +27,7 @@ use std::sync::Arc;
 use crate::jetstream::stream::{Leader, Stream};
 use crate::kernel::TimerId;
 use crate::nats::Subject;
-use crate::nats::api::Storage;
+use crate::nats::api::{Storage, StreamConfig};
 
 use super::meta::Requester;
 use super::raft_member::Member;
@@ -46,6 +46,8 @@ pub struct HostedStream {
     name: Arc<str>,
     /// The stream.
     pub stream: Stream,
+    /// Its configuration before the last change, so that the page can tell what has changed.
+    pub previous_config: Option<Arc<StreamConfig>>,
     /// Its Raft group and this server's member, if it is replicated.
     pub group: Option<(Arc<str>, Member)>,
     /// True if this server leads the stream.
@@ -112,6 +114,7 @@ impl HostedStream {
             abandoning: None,
             subscribed: Vec::new(),
             offers: Vec::new(),
+            previous_config: None,
             is_readable: false,
             caught_up_timer: None,
             synced: None,

@@ -10,7 +10,7 @@ use crate::view::model::{Inspection, Row, Tab};
 use crate::view::query::stream_content;
 
 use super::gateway;
-use super::parts::{fact, facts, row, stat, table};
+use super::parts::{fact, facts, is_meta_leader, row, stat, table};
 
 pub(super) fn inspect(names: Names<'_>, index: usize) -> Option<Inspection> {
     let world = names.world();
@@ -24,8 +24,7 @@ pub(super) fn inspect(names: Names<'_>, index: usize) -> Option<Inspection> {
             ..row(vec![
                 server.config().name.to_string(),
                 super::parts::state_badge(Some(state)).text,
-                if server.meta().is_some_and(|meta| meta.is_leader()) { "leader" } else { "–" }
-                    .to_owned(),
+                if is_meta_leader(server, Some(state)) { "leader" } else { "–" }.to_owned(),
                 server.router().clients().len().to_string(),
             ])
         })

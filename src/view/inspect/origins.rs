@@ -47,7 +47,8 @@ pub(super) fn sections(names: Names<'_>, view: &StreamView<'_>) -> Vec<Section> 
 /// Returns the time since a stream last heard from its origin, from the most silent one if it has several;
 /// none if it copies from nowhere.
 pub(super) fn last_heard(names: Names<'_>, view: &StreamView<'_>) -> Option<String> {
-    let into = Flow::among(names.world(), std::slice::from_ref(view));
+    let mut into = Flow::all(names.world());
+    into.retain(|flow| (flow.cluster, flow.stream) == (view.cluster, view.name));
     // Never is longer than any time.
     let longest = into.iter().max_by_key(|flow| flow.silent.map_or(u64::MAX, |silent| silent.0));
     longest.map(time_since_heard)

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::jetstream::raft::Role;
 use crate::kernel::{ProcId, ProcState, Span};
-use crate::server::GroupRaft;
+use crate::server::{GroupRaft, Server};
 use crate::view::base::entity::Entity;
 use crate::view::base::format::brief;
 use crate::view::base::palette::Token;
@@ -191,4 +191,9 @@ mod tests {
         assert_eq!([said(0), said(1), said(2)], ["0 streams", "1 stream", "2 streams"]);
         assert_eq!(stat("copies", "1 of 3").name, "copies");
     }
+}
+
+/// Returns whether a server leads the meta group. One that is down keeps its last role only in its state.
+pub(super) fn is_meta_leader(server: &Server, state: Option<ProcState>) -> bool {
+    state != Some(ProcState::Down) && server.meta().is_some_and(|meta| meta.is_leader())
 }

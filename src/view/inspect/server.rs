@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::{ProcId, Span, Time};
+use crate::kernel::{ProcId, ProcState, Span, Time};
 use crate::server::Server;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{brief, grouped};
@@ -14,7 +14,8 @@ use crate::world::LinkKind;
 
 use super::gateway;
 use super::parts::{
-    badge, fact, fact_of, facts, peer, process_actions, role, row, stat, state_badge, table,
+    badge, fact, fact_of, facts, is_meta_leader, peer, process_actions, role, row, stat,
+    state_badge, table,
 };
 
 pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
@@ -23,11 +24,11 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     let state = world.sim().state(process);
     let cluster = world.cluster_of(process).unwrap_or(0);
     let mut badges = vec![state_badge(state)];
-    let meta_leader = server.meta().is_some_and(|meta| meta.is_leader());
-    if meta_leader {
+    if is_meta_leader(server, state) {
         badges.push(badge("meta leader", Token::Replicate));
     }
-    let leads = server.streams().filter(|(_, hosted)| hosted.leading).count();
+    let is_down = state == Some(ProcState::Down);
+    let leads = server.streams().filter(|(_, hosted)| hosted.leading && !is_down).count();
     let clients = server.router().clients().len();
     let mut connections = vec![connections(names, server), routes(names, server, process)];
     connections.extend(leafs(names, server, process));
@@ -134,7 +135,7 @@ fn groups(names: Names<'_>, server: &Server, process: ProcId) -> Section {
             GroupOwner::Gone => name.to_string(),
         };
         Row {
-            tone: raft.is_leader().then_some(Token::Deliver),
+            tone: (raft.is_leader() && state != Some(ProcState::Down)).then_some(Token::Deliver),
             ..row(vec![
                 of,
                 role(raft, state).to_owned(),

@@ -40,6 +40,7 @@ use crate::world::World;
 use super::actions::buttons;
 use super::base::entity::Entity;
 use super::model::ViewModel;
+use super::query::promotion::successor;
 use command::PlayerCommand;
 use lesson_runner::Divergence;
 use lookahead::{Lookahead, Until};
@@ -250,6 +251,16 @@ impl Player {
         self.view.select(entity);
     }
 
+    /// Moves the selection from a deleted origin to its promoted mirror, which has the next step.
+    fn select_successor(&mut self) {
+        if let Some(Entity::Stream { cluster, name }) = self.view.selection()
+            && let Some(next) = successor(self.world(), *cluster, name)
+        {
+            let next = Entity::Stream { cluster: next.cluster, name: next.name.clone() };
+            self.view.select(Some(next));
+        }
+    }
+
     /// Finishes restoring and looking ahead, so that the user can act. A search for the next thing that
     /// happens by itself may take long, and is given up.
     fn finish_pending_work(&mut self) {
@@ -278,6 +289,7 @@ impl Player {
             self.playback.reveal_lesson();
         }
         if self.lookahead.is_none() && !self.is_restoring() {
+            self.select_successor();
             self.playback.mark_seen();
             self.playback.announce_caption();
         }

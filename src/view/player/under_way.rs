@@ -11,6 +11,7 @@ use crate::view::base::names::Names;
 use crate::view::events::routine::{busy_apps, is_busy};
 use crate::view::query::causes::causes;
 use crate::view::query::flow::RECENT;
+use crate::view::query::promotion::Promoted;
 use crate::view::query::stream_content::{get, last_seq};
 use crate::world::bucket::{BucketKind, Revision, SubjectKind};
 use crate::world::{ConsumerView, StreamView, World};
@@ -44,6 +45,7 @@ pub(super) struct UnderWay {
 /// Returns everything that is under way, the earliest first.
 pub(super) fn under_way(world: &World) -> Vec<UnderWay> {
     let mut found = Found { world, busy: is_busy(world), all: Vec::new() };
+    found.rivals();
     found.clients();
     for stream in world.streams() {
         found.replicas(&stream);
@@ -123,6 +125,25 @@ impl Found<'_> {
     /// Returns the number of messages by which a copy may be behind without that being worth a word.
     const fn usual_lag(&self) -> u64 {
         if self.busy { USUAL_LAG } else { 0 }
+    }
+
+    /// Adds the former origins that work, and are not fenced.
+    fn rivals(&mut self) {
+        let world = self.world;
+        let named = |it: &StreamView<'_>| {
+            format!("{} in {}", called(it.name), Names::new(world).cluster(it.cluster))
+        };
+        for pair in Promoted::all(world, &world.streams()) {
+            let rival =
+                pair.rival(world).filter(|old| old.leader().and(pair.stream.leader()).is_some());
+            if let Some(old) = rival.map(named) {
+                let new = named(&pair.stream);
+                self.add(
+                    Due::Blocked,
+                    format!("{new} and {old} both take messages until you fence {old}"),
+                );
+            }
+        }
     }
 
     fn clients(&mut self) {

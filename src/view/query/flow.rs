@@ -8,6 +8,7 @@ use crate::kernel::Span;
 use crate::nats::api::StreamSource;
 use crate::world::{SourcingView, StreamView, World};
 
+use super::promotion::{Promoted, origin_of};
 use super::stream_content::{self, StoredMessage};
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{age, grouped};
@@ -27,10 +28,14 @@ pub enum FlowState {
     CatchingUp,
     /// It has not requested a consumer from its origin yet, or is waiting for the first answer.
     Starting,
+    /// It has every message of its origin, but a promoted mirror has taken the place of that.
+    Superseded,
     /// The origin has gone silent.
     Stalled,
     /// The origin refused to create a consumer or did not answer, and is asked again.
     Unreachable,
+    /// The origin does not exist.
+    Orphaned,
     /// The receiving stream has no leader.
     Leaderless,
 }
@@ -43,6 +48,8 @@ impl FlowState {
             Self::CatchingUp => "catching up",
             Self::Starting => "starting",
             Self::Stalled | Self::Unreachable => "no contact",
+            Self::Superseded => "old origin",
+            Self::Orphaned => "no origin",
             Self::Leaderless => "no leader",
         }
     }
@@ -60,13 +67,19 @@ impl FlowState {
                 "Its origin does not answer. It keeps trying, less and less often: in the end every two \
                  minutes."
             }
+            Self::Superseded => {
+                "A promoted mirror has taken over from its origin. It still copies from the old one."
+            }
+            Self::Orphaned => {
+                "Its origin does not exist. It keeps asking for a stream of that name."
+            }
             Self::Leaderless => "It has no leader, so it cannot store messages.",
         }
     }
 
     /// Returns whether something is wrong.
     pub const fn is_bad(self) -> bool {
-        matches!(self, Self::Stalled | Self::Unreachable | Self::Leaderless)
+        !matches!(self, Self::InStep | Self::CatchingUp | Self::Starting)
     }
 
     /// Returns its colour.
@@ -74,7 +87,11 @@ impl FlowState {
         match self {
             Self::InStep => Token::Ack,
             Self::CatchingUp | Self::Starting => Token::Deliver,
-            Self::Stalled | Self::Unreachable | Self::Leaderless => Token::Fault,
+            Self::Superseded
+            | Self::Stalled
+            | Self::Unreachable
+            | Self::Orphaned
+            | Self::Leaderless => Token::Fault,
         }
     }
 }
@@ -108,7 +125,7 @@ impl<'a> Flow<'a> {
         Self::among(world, &world.streams())
     }
 
-    /// Returns the flows into these streams.
+    /// Does the same, given all streams of the world.
     pub fn among(world: &'a World, streams: &[StreamView<'a>]) -> Vec<Self> {
         let follows = |stream: &StreamView<'_>| {
             stream
@@ -120,6 +137,8 @@ impl<'a> Flow<'a> {
             return flows;
         }
         let sourcings = world.sourcings();
+        let mut promoted = Promoted::all(world, streams);
+        promoted.retain(|pair| pair.supersedes(world));
         for stream in streams {
             let Some(config) = stream.config() else { continue };
             let mirror = config.mirror.iter().map(|source| (Kind::Mirror, source));
@@ -133,6 +152,21 @@ impl<'a> Flow<'a> {
                         && **view.sourcing.id() == *id
                 };
                 let view = sourcings.iter().find(is_it).copied();
+                let origin = origin_of(world, streams, stream.cluster, source);
+                // The receiver notices these late, or never.
+                let state = match (state(world, view.as_ref(), leader.is_some()), origin) {
+                    (FlowState::Leaderless, _) => FlowState::Leaderless,
+                    (_, None) => FlowState::Orphaned,
+                    (FlowState::InStep, Some(origin)) if origin.leader().is_none() => {
+                        FlowState::Stalled
+                    }
+                    (FlowState::InStep, Some(origin))
+                        if is_superseded(world, &promoted, stream, origin) =>
+                    {
+                        FlowState::Superseded
+                    }
+                    (state, _) => state,
+                };
                 flows.push(Self {
                     cluster: stream.cluster,
                     stream: stream.name,
@@ -140,7 +174,7 @@ impl<'a> Flow<'a> {
                     kind,
                     source,
                     origin_cluster: world.origin_cluster(stream.cluster, source),
-                    state: state(world, view.as_ref(), leader.is_some()),
+                    state,
                     silent: view.and_then(|view| view.silent_for(world)),
                     view,
                 });
@@ -263,6 +297,17 @@ impl<'a> Flow<'a> {
     }
 }
 
+/// Returns whether one of these has taken the place of an origin, and a stream neither is it nor sources it.
+fn is_superseded(
+    world: &World,
+    promoted: &[Promoted<'_>],
+    stream: &StreamView<'_>,
+    origin: &StreamView<'_>,
+) -> bool {
+    let mut pairs = promoted.iter().filter(|pair| pair.was_mirror_of(origin.cluster, origin.name));
+    pairs.any(|pair| !pair.feeds(world, stream))
+}
+
 fn state(world: &World, view: Option<&SourcingView<'_>>, led: bool) -> FlowState {
     let Some(view) = view else {
         // A leader that has just been elected has not started yet.
@@ -285,7 +330,10 @@ pub fn lag(state: FlowState, behind: u64, silent: Option<Span>) -> Vec<String> {
     let silent = silent.map(age);
     let lacks = (behind > 0).then(|| format!("{} behind", grouped(behind)));
     match (state, silent, lacks) {
-        (FlowState::InStep | FlowState::Starting, ..) => vec![word],
+        (
+            FlowState::InStep | FlowState::Starting | FlowState::Superseded | FlowState::Orphaned,
+            ..,
+        ) => vec![word],
         (FlowState::CatchingUp, Some(silent), Some(lacks)) => {
             vec![format!("{lacks} · {silent}"), lacks]
         }

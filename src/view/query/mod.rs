@@ -4,6 +4,7 @@ pub(crate) mod activity;
 pub mod bucket;
 pub mod calls;
 pub mod causes;
+pub(crate) mod fence;
 pub mod files;
 pub mod flow;
 pub(crate) mod overlap;

@@ -6,8 +6,11 @@ use crate::jetstream::sourcing::{origin_id, source_id};
 use crate::jetstream::stream::MSG_ID;
 use crate::nats::Subject;
 use crate::nats::api::StreamSource;
+use crate::nats::subject::overlaps;
+use crate::world::bucket::BucketKind;
 use crate::world::{StreamView, World};
 
+use super::fence::{is_fenced, subjects};
 use super::stream_content::Stream;
 
 /// The number of messages on each side whose IDs are compared.
@@ -69,8 +72,45 @@ impl<'a> Promoted<'a> {
 
     /// Returns whether a stream is the promoted one, or has the name of its origin.
     pub(crate) fn concerns(&self, view: &StreamView<'_>) -> bool {
-        is_same(view, &self.stream)
-            || (view.cluster == self.origin_cluster && **view.name == *self.source.name)
+        is_same(view, &self.stream) || self.was_mirror_of(view.cluster, view.name)
+    }
+
+    /// Returns whether its origin had this cluster and name.
+    pub(crate) fn was_mirror_of(&self, cluster: usize, name: &str) -> bool {
+        cluster == self.origin_cluster && name == self.source.name
+    }
+
+    /// Returns the old origin, if it still takes what the promoted stream is for.
+    pub(crate) fn rival(&self, world: &World) -> Option<&StreamView<'a>> {
+        let Origin::Old(origin) = &self.origin else { return None };
+        let is_shared = |old: &String| subjects(&self.stream).iter().any(|own| overlaps(old, own));
+        // Buckets with different names have different subjects.
+        let competes =
+            BucketKind::of_name(origin.name).is_some() || subjects(origin).iter().any(is_shared);
+        (competes && !is_fenced(world, origin)).then_some(origin)
+    }
+
+    /// Returns whether it has taken the place of an origin that still exists, and is not just a copy with
+    /// another purpose.
+    pub(crate) fn supersedes(&self, world: &World) -> bool {
+        self.rival(world).is_some()
+            || matches!(&self.origin, Origin::Old(origin) if is_fenced(world, origin))
+    }
+
+    /// Returns whether a stream is the promoted one, or has it as a source.
+    pub(crate) fn feeds(&self, world: &World, stream: &StreamView<'_>) -> bool {
+        let own = std::slice::from_ref(&self.stream);
+        let mut sources = stream.config().into_iter().flat_map(|config| &config.sources);
+        is_same(stream, &self.stream)
+            || sources.any(|source| origin_of(world, own, stream.cluster, source).is_some())
+    }
+
+    /// Returns whether its promotion was a fail back.
+    pub(crate) fn is_home(&self, world: &World) -> bool {
+        world.is_home_of(
+            (self.stream.cluster, self.stream.name),
+            (self.origin_cluster, &self.source.name),
+        )
     }
 
     /// Returns whether a source of the promoted stream copies from its former origin.
@@ -92,6 +132,18 @@ impl<'a> Promoted<'a> {
             rest.filter(|message| message.header(MSG_ID).is_some_and(|id| ids.contains(id)));
         wanted_after(origin.stream, self.source, last).saturating_sub(known.count() as u64)
     }
+}
+
+/// Returns the promoted mirror of a stream that was deleted.
+pub(crate) fn successor<'a>(
+    world: &'a World,
+    cluster: usize,
+    name: &str,
+) -> Option<StreamView<'a>> {
+    let mut pairs = Promoted::all(world, &world.streams()).into_iter();
+    let pair =
+        pairs.find(|pair| matches!(pair.origin, Origin::Gone) && pair.was_mirror_of(cluster, name));
+    pair.map(|pair| pair.stream)
 }
 
 /// Returns the stream that a mirror or source of a stream in a cluster copies from, if it exists.

@@ -43,8 +43,8 @@ pub(super) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     let state = match flow.state {
         FlowState::InStep => "flow",
         FlowState::CatchingUp | FlowState::Starting => "flow behind",
-        FlowState::Stalled => "flow stalled",
-        FlowState::Unreachable | FlowState::Leaderless => "flow broken",
+        FlowState::Superseded | FlowState::Stalled => "flow stalled",
+        FlowState::Unreachable | FlowState::Orphaned | FlowState::Leaderless => "flow broken",
     };
     let path = flow.path();
     let plate = flow.plate.as_ref().map(|plate| Shape::pill("flow__plate", plate));

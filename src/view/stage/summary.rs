@@ -43,7 +43,11 @@ pub(super) fn panel(
     let up = servers.iter().filter(|state| **state == ProcState::Up).count();
     let leaderless = streams.iter().filter(own).filter(|s| s.leader().is_none()).count();
     let has_no_contact = |flow: &&Flow<'_>| {
-        flow.cluster == cluster && flow.state.is_bad() && flow.state != FlowState::Leaderless
+        flow.cluster == cluster
+            && matches!(
+                flow.state,
+                FlowState::Stalled | FlowState::Unreachable | FlowState::Orphaned
+            )
     };
     let silent = view.flows.iter().filter(has_no_contact).count();
     let mut words = vec![format!("{up}/{} up", servers.len())];

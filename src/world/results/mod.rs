@@ -185,6 +185,14 @@ impl World {
         record.failovers.divergences(self, &record.placements)
     }
 
+    /// Returns whether the first failover between two streams, each given by cluster and name, went from
+    /// `home` to `other`. They may have been deleted and created again since.
+    pub fn is_home_of(&self, home: (usize, &str), other: (usize, &str)) -> bool {
+        let [home, other] =
+            [home, other].map(|(at, name)| (self.topology().jetstream_of(at), name.into()));
+        self.record.as_ref().is_some_and(|record| record.failovers.began_at(&home, &other))
+    }
+
     /// Returns the longest time that a client has published to a stream of this name in vain. Costs next to
     /// nothing.
     pub fn longest_outage(&self, stream: &str) -> Span {

@@ -5,14 +5,15 @@
 
 use crate::console::{domain, replicas_for, shares_jetstream};
 use crate::nats::api::{StreamSource, to_json_text};
-use crate::nats::subject::overlaps;
 use crate::view::base::format::count;
+use crate::view::query::fence::is_fenced;
 use crate::view::query::promotion::{Origin, Promoted};
 use crate::world::bucket::BucketKind;
 use crate::world::{StreamView, World};
 
-use super::promote::{fence, is_fenced};
-use super::step::{Advice, Step, named, region, subjects};
+use super::copies::warnings;
+use super::promote::fence;
+use super::step::{Advice, Step, named, region};
 
 const RECOVER: &str = "stream edit {stream} --source={sources} --force";
 const STOP: &str = "stream edit {stream} --no-source --source={sources} --force";
@@ -33,20 +34,41 @@ pub(super) fn advise(world: &World, pair: &Promoted<'_>, advice: &mut Advice) {
             format!("{new} has copied its keys to its own name, and no longer needs that source.");
         advice.offer(stop(pair, is_own).says(note));
     }
+    let (is_home, there) = (pair.is_home(world), region(world, pair.origin_cluster));
+    let home = match pair.stream.cluster == pair.origin_cluster {
+        true => format!("{new} is home again."),
+        false => format!("{new} is home again. If you moved apps to {there}, move them back."),
+    };
     let (note, step) = match &pair.origin {
+        Origin::Old(origin) if is_home => {
+            let (next, step) = with_old_origin(world, pair, origin);
+            (format!("{home} {next}"), step)
+        }
         Origin::Old(origin) => {
             let (next, step) = with_old_origin(world, pair, origin);
             (format!("{new} has taken over from {}. {next}", named(world, origin)), step)
         }
         // There, it is a mirror like any other, or a move.
         Origin::Gone if shares_jetstream(world, pair.stream.cluster, pair.origin_cluster) => return,
+        Origin::Gone if is_home => {
+            let note =
+                format!("{home} To be ready for the next outage, mirror it to {there} again.");
+            (note, mirror_back(world, pair, "Mirror to {region} again"))
+        }
         Origin::Gone => {
-            let home = region(world, pair.origin_cluster);
-            (format!("To fail back, mirror {new} to {home}."), mirror_back(world, pair))
+            let step = mirror_back(world, pair, "Mirror back to {region}");
+            (format!("To fail back, mirror {new} to {there}."), step)
         }
         Origin::Mirror(mirror) if is_fenced(world, &pair.stream) => {
             (format!("{new} is fenced. Promote {} to take over.", named(world, mirror)), None)
         }
+        Origin::Mirror(mirror) if is_home => (
+            format!(
+                "The fail back is complete: {new} is home, and {} mirrors it.",
+                named(world, mirror)
+            ),
+            None,
+        ),
         Origin::Mirror(mirror) => {
             let mirror = named(world, mirror);
             let note =
@@ -76,7 +98,7 @@ fn with_old_origin(
         };
         return (format!("{note} {next}"), None);
     }
-    if competes(world, origin, &pair.stream) {
+    if pair.rival(world).is_some() {
         let note = match BucketKind::of_name(origin.name) {
             Some(BucketKind::Bucket(_)) => "Both take puts, and neither sees those of the other.",
             _ => "Both have the same subjects, so one publish can be stored twice.",
@@ -97,10 +119,15 @@ fn with_old_origin(
         (false, 0) => {
             let note = format!(
                 "{old} is deleted with its consumers. A stream can't become a mirror, so a new one has to \
-                 take its place."
+                 take its place.{}",
+                warnings(world, pair)
             );
             let step = Step::on(origin, "Delete old {stream}", DELETE).says(note);
-            ("The old origin has nothing more to recover.".to_owned(), Some(step))
+            let next = match pair.is_home(world) {
+                true => format!("To make {old} a mirror again, delete it first."),
+                false => "The old origin has nothing more to recover.".to_owned(),
+            };
+            (next, Some(step))
         }
         (false, _) => {
             let step = recover(world, pair, origin).with("messages", &messages);
@@ -110,14 +137,6 @@ fn with_old_origin(
             )
         }
     }
-}
-
-/// Returns whether the old origin still takes what the promoted stream is for.
-fn competes(world: &World, origin: &StreamView<'_>, new: &StreamView<'_>) -> bool {
-    let is_shared = |old: &String| subjects(new).iter().any(|own| overlaps(old, own));
-    // Buckets with different names have different subjects.
-    !is_fenced(world, origin)
-        && (BucketKind::of_name(origin.name).is_some() || subjects(origin).iter().any(is_shared))
 }
 
 fn sources<'a>(pair: &Promoted<'a>) -> &'a [StreamSource] {
@@ -156,9 +175,8 @@ fn stop(pair: &Promoted<'_>, is_done: impl Fn(&StreamSource) -> bool) -> Step {
 }
 
 /// Returns the step that creates a mirror of the promoted stream in the place of its former origin.
-fn mirror_back(world: &World, pair: &Promoted<'_>) -> Option<Step> {
+fn mirror_back(world: &World, pair: &Promoted<'_>, label: &'static str) -> Option<Step> {
     let (stream, origin) = (&pair.stream, &pair.source.name);
-    let label = "Mirror back to {home}";
     let mut step = match (BucketKind::of_name(stream.name), BucketKind::of_name(origin)) {
         (Some(BucketKind::Bucket(own)), Some(BucketKind::Bucket(origin))) => {
             let history = stream.config()?.max_msgs_per_subject;
@@ -168,11 +186,12 @@ fn mirror_back(world: &World, pair: &Promoted<'_>) -> Option<Step> {
         _ => Step::on(stream, label, MIRROR).with("origin", origin),
     };
     step.cluster = pair.origin_cluster;
-    let home = region(world, pair.origin_cluster);
+    let there = region(world, pair.origin_cluster);
     let note = format!(
-        "{origin} in {home} starts again as a mirror, and copies all of {}.",
-        named(world, stream)
+        "{origin} in {there} starts again as a mirror, and copies all of {}.{}",
+        named(world, stream),
+        warnings(world, pair)
     );
-    let step = step.with("home", home).with("domain", domain(world, stream.cluster));
+    let step = step.with("region", there).with("domain", domain(world, stream.cluster));
     Some(step.with("replicas", replicas_for(world, pair.origin_cluster)).says(note))
 }

@@ -4,6 +4,7 @@
 //! another stream than the selected one.
 
 mod consumers;
+mod copies;
 mod fail_back;
 mod promote;
 mod step;
@@ -29,6 +30,7 @@ pub(crate) fn advice(world: &World, entity: &Entity) -> Advice {
     pairs.retain(|pair| pair.concerns(stream));
     for pair in &pairs {
         fail_back::advise(world, pair, &mut advice);
+        copies::advise(world, pair, &mut advice);
         consumers::advise(world, pair, &mut advice);
     }
     promote::advise(world, &streams, stream, &mut advice);

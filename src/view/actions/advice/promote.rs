@@ -1,20 +1,16 @@
 //! Promoting a mirror, and fencing the stream whose place it takes.
 
 use crate::console::shares_jetstream;
-use crate::kernel::{ProcId, ProcState};
 use crate::nats::api::{StreamConfig, StreamSource, to_json_text};
 use crate::nats::subject::tokens;
-use crate::server::Server;
 use crate::view::base::format::count;
+use crate::view::query::fence::{FENCED, is_fenced, subjects};
 use crate::view::query::promotion::{origin_of, wanted_after};
 use crate::view::query::stream_content::{last_seq, newest};
 use crate::world::bucket::BucketKind;
 use crate::world::{StreamView, World};
 
-use super::step::{Advice, Step, named, subjects};
-
-/// The beginning of the subjects of a fenced stream. A stream can't have none: it would get its name as one.
-const FENCED: &str = "fenced.";
+use super::step::{Advice, Step, named};
 
 const PROMOTE: &str = "stream edit {stream} --no-mirror --subjects=?{subjects} --force";
 const PROMOTE_BUCKET: &str = "kv edit {bucket} --no-mirror";
@@ -117,21 +113,6 @@ fn new_subjects(mirror: &StreamView<'_>, origin: Option<&StreamView<'_>>) -> Str
         Some(last) => format!("{}.>", tokens(&last.subject).next().unwrap_or_default()),
         None => format!("{}.>", mirror.name.to_lowercase()),
     }
-}
-
-/// Returns whether a stream has no subjects that applications publish on.
-pub(super) fn is_fenced(world: &World, stream: &StreamView<'_>) -> bool {
-    let are_fenced = |all: &[String]| all.iter().all(|subject| subject.starts_with(FENCED));
-    // Replicas that are down have not heard of a fence, but the other servers of their JetStream have.
-    let knows_of_fence = |(id, _, server): (ProcId, ProcState, &Server)| {
-        world.cluster_of(id).is_some_and(|at| shares_jetstream(world, at, stream.cluster))
-            && server
-                .assignments()
-                .get(stream.name)
-                .is_some_and(|it| are_fenced(&it.config.subjects))
-    };
-    let mut running = world.servers().filter(|(_, state, _)| *state == ProcState::Up);
-    are_fenced(subjects(stream)) || (stream.leader().is_none() && running.any(knows_of_fence))
 }
 
 /// Returns the step that takes a stream's subjects away.

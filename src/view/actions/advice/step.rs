@@ -93,8 +93,3 @@ pub(super) fn named(world: &World, stream: &StreamView<'_>) -> String {
         _ => format!("{} in {}", stream.name, region(world, stream.cluster)),
     }
 }
-
-/// Returns the subjects of a stream.
-pub(super) fn subjects<'a>(stream: &StreamView<'a>) -> &'a [String] {
-    stream.config().map_or(&[], |config| &config.subjects)
-}

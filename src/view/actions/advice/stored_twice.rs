@@ -4,10 +4,11 @@
 use std::collections::BTreeSet;
 
 use crate::nats::subject::overlaps;
+use crate::view::query::fence::subjects;
 use crate::view::query::overlap::Overlap;
 use crate::world::{StreamView, World};
 
-use super::step::{Advice, Step, named, region, subjects};
+use super::step::{Advice, Step, named, region};
 
 const DENY: &str = "region deny {leaf} {hub} {denied}";
 const RENAME: &str = "stream edit {stream} --subjects=?{subjects} --force";

@@ -21,6 +21,7 @@ mod in_flight;
 mod key_change;
 mod lost;
 mod nouns;
+mod reconfigured;
 mod server;
 mod stored_twice;
 #[cfg(test)]

@@ -20,7 +20,8 @@ use super::nouns::noun;
 use super::unanswered::written;
 use super::words::Word;
 use super::{
-    Context, Template, consumer, divergence, duplicate, stored_twice, template, unanswered, warning,
+    Context, Template, consumer, divergence, duplicate, reconfigured, stored_twice, template,
+    unanswered, warning,
 };
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
@@ -40,9 +41,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::StreamCreated { stream } if is_only_copy(cx, stream) => {
             template(72, "ready|{} is ready", &[cx.stream(stream)])
         }
-        Note::StreamUpdated { stream } if leads(cx, stream) => {
-            template(72, "changed|{} has a new configuration", &[cx.stream(stream)])
-        }
+        Note::StreamUpdated { stream } if leads(cx, stream) => reconfigured::stream(cx, stream),
         Note::Orphaned { .. } => warning(97, "stream lost", &[]),
         Note::MembersChanged { group, members } if **group == *META => {
             cx.names().world().server(cx.event.place)?.meta().filter(|meta| meta.is_leader())?;

@@ -8,6 +8,8 @@ use crate::view::model::Section;
 use crate::world::scenes::two_regions;
 use crate::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
 
+mod fail_back;
+
 const US: usize = 0;
 const EU: usize = 1;
 const AP: usize = 2;

@@ -56,6 +56,7 @@ impl World {
                     voters / 2 + 1
                 )));
             }
+            Growth::AddRegion { link: Some(_), .. } => all.extend(after.detour()),
             Growth::AddLink { link } if self.are_connected(&link.from, &link.to) => {
                 all.push(Consequence::note(format!(
                     "{} and {} reach each other already. Leaf links must not form a loop: servers that find \
@@ -66,6 +67,17 @@ impl World {
             _ => {}
         }
         all
+    }
+
+    /// Returns the dependence of the newest leaf on its hub, if that has other links.
+    fn detour(&self) -> Option<Consequence> {
+        let (link, earlier) = self.topology.links.split_last()?;
+        let (leaf, hub) = (&link.from, &link.to);
+        earlier.iter().any(|other| other.from == *hub || other.to == *hub).then(|| {
+            Consequence::note(format!(
+                "{leaf} reaches the other regions only through {hub}. While {hub} is down, it is cut off."
+            ))
+        })
     }
 
     /// Returns the loss of the streams of a lone server that becomes a member of a cluster.
