@@ -17,7 +17,7 @@ use super::lesson_runner::Divergence;
 use super::moments::{Moment, Reason};
 use super::pick::{self, SLIGHT};
 use super::playback::Playback;
-use super::under_way::{Due, SOON, is_obstructed, is_spreading, under_way};
+use super::under_way::{self, Due, SOON, is_obstructed, is_spreading, under_way};
 
 /// The most engine steps per tick.
 const SLICE: u32 = 1_500;
@@ -72,6 +72,8 @@ pub(super) struct Lookahead {
     waited_ms: f64,
     /// True if applications run by themselves.
     busy: bool,
+    /// True if the page has offered to let the time pass: then it passes, even with nothing to tell.
+    is_promised: bool,
     /// True if the action is a call: then all of its effects follow each other without a break.
     is_call: bool,
     /// The time up to which it looks even if nothing is under way …
@@ -118,6 +120,7 @@ impl Lookahead {
             steps: 0,
             waited_ms: 0.0,
             busy,
+            is_promised: until == Until::Next && under_way::goes_on(world),
             is_call,
             horizon: from.at + horizon,
             limit: from.at + limit,
@@ -169,7 +172,7 @@ impl Lookahead {
     pub(super) fn finish(self, playback: &mut Playback) -> Outcome {
         let mut moments = playback.stop_recording();
         let is_routine = self.until == Until::Next && self.labels.is_empty();
-        if self.has_looked_enough && is_routine && !self.busy {
+        if self.has_looked_enough && is_routine && !self.busy && !self.is_promised {
             playback.discard_after(self.from);
             return Outcome::Nothing;
         }

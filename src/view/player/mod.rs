@@ -26,6 +26,7 @@ mod pacing;
 mod pick;
 mod playback;
 mod queries;
+mod reach;
 mod replay;
 mod scale;
 mod session;

@@ -16,6 +16,8 @@ use crate::view::query::stream_content::{get, last_seq};
 use crate::world::bucket::{BucketKind, Revision, SubjectKind};
 use crate::world::{ConsumerView, StreamView, World};
 
+use super::reach::{are_joined, describe_cut, is_cut_off};
+
 /// The longest wait that counts as soon.
 pub(super) const SOON: Span = Span::secs(60);
 /// The number of messages by which a copy may always be behind while applications publish.
@@ -158,11 +160,7 @@ impl Found<'_> {
                     self.add(Due::Soon, format!("{name} is about to start again"));
                 }
             } else if client.connection().connected_to().is_none() {
-                let is_up = |server: &ProcId| world.sim().state(*server) == Some(ProcState::Up);
-                match client.connection().servers().iter().any(is_up) {
-                    true => self.add(Due::Soon, format!("{name} is looking for a server")),
-                    false => self.add(Due::Blocked, format!("{name} has no server to connect to")),
-                }
+                self.unconnected(process, client.connection().servers());
             } else if client.ops().rev().take(RECENT_CALLS).any(|(_, op)| is_awaited(op)) {
                 self.add(Due::Soon, format!("{name} is waiting for an answer"));
             } else if !self.busy {
@@ -177,6 +175,22 @@ impl Found<'_> {
                 }
             }
         }
+    }
+
+    /// Adds a client that knows these servers, and is connected to none.
+    fn unconnected(&mut self, client: ProcId, servers: &[ProcId]) {
+        let (world, name) = (self.world, self.world.name(client));
+        let is_up = |server: &ProcId| world.sim().state(*server) == Some(ProcState::Up);
+        let up = || servers.iter().copied().filter(is_up);
+        let Some(first) = up().next() else {
+            return self.add(Due::Blocked, format!("{name} has no server to connect to"));
+        };
+        if up().any(|server| !is_cut_off(world, client, server)) {
+            return self.add(Due::Soon, format!("{name} is looking for a server"));
+        }
+        let what = describe_cut(world, client, first);
+        // It comes first, because the stage shows dead servers but not this cut.
+        self.all.insert(0, UnderWay { due: Due::Blocked, what });
     }
 
     fn replicas(&mut self, stream: &StreamView<'_>) {
@@ -246,9 +260,13 @@ impl Found<'_> {
             let is_heard = one.silent_for(world).is_some_and(|silent| silent <= RECENT);
             let source =
                 one.origin_cluster.and_then(|at| world.stream(at, &one.sourcing.source().name));
-            if source.is_none_or(|source| source.leader().is_none()) {
+            let is_trying = !is_heard || one.origin_server.is_none();
+            if source.is_none_or(|source| {
+                source.leader().is_none()
+                    || is_trying && !are_joined(world, one.cluster, source.cluster)
+            }) {
                 self.add(Due::Blocked, format!("{name} cannot reach {origin}"));
-            } else if !is_heard || one.origin_server.is_none() {
+            } else if is_trying {
                 self.add(Due::Soon, format!("{name} is trying to reach {origin}"));
             } else if one.behind > self.usual_lag() {
                 let behind = count(one.behind, "message");

@@ -116,17 +116,20 @@ impl Runs {
         let [(_, results)] = &self.all[..] else { return None };
         let lost = format::count(results.count(Count::Lost), "message");
         let twice = grouped(results.count(Count::StoredTwice));
+        // A reader adds the numbers up, so a missing message is in only one of them.
+        let both = results.left_behind_among(Count::Unreachable);
+        let named = both + results.left_behind_among(Count::Lost);
         let others = [
-            (Count::LeftBehind, "left behind"),
-            (Count::Repeated, "repeated"),
-            (Count::Skipped, "skipped"),
-            (Count::ProcessedTwice, "processed twice"),
-            (Count::Unreachable, "unreachable"),
-            (Count::StoredAnyway, "stored without an ack"),
+            (both, "left behind and unreachable"),
+            (results.count(Count::LeftBehind).saturating_sub(named), "left behind"),
+            (results.count(Count::Repeated), "repeated"),
+            (results.count(Count::Skipped), "skipped"),
+            (results.count(Count::ProcessedTwice), "processed twice"),
+            (results.count(Count::Unreachable) - both, "unreachable"),
+            (results.count(Count::StoredAnyway), "stored without an ack"),
         ];
-        let others = others.into_iter().filter(|(count, _)| results.count(*count) > 0);
-        let others =
-            others.map(|(count, state)| format!("{} {state}", grouped(results.count(count))));
+        let others = others.into_iter().filter(|(number, _)| *number > 0);
+        let others = others.map(|(number, state)| format!("{} {state}", grouped(number)));
         let parts: Vec<String> =
             [format!("{lost} lost, {twice} stored twice")].into_iter().chain(others).collect();
         (results.count(Count::Published) > 0).then(|| parts.join(", "))

@@ -25,6 +25,7 @@ mod record;
 mod series;
 mod subjects;
 mod teams;
+mod waits;
 mod whereabouts;
 
 use std::sync::Arc;
@@ -100,6 +101,12 @@ impl Results {
             Count::LongestOutage => self.longest_outage().as_nanos(),
             _ => self.messages.total(count),
         }
+    }
+
+    /// Returns the number of messages of a count that are also left behind by a failover.
+    pub fn left_behind_among(&self, count: Count) -> u64 {
+        let is_left = |entry: &Entry<'_>| Count::LeftBehind.moment(entry.message).is_some();
+        self.entries(count).filter(is_left).count() as u64
     }
 
     /// Returns the length of the longest outage; zero if there was none.

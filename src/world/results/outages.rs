@@ -13,7 +13,7 @@ const PAUSE: Span = Span::secs(10);
 const LONGEST: usize = 20;
 
 /// A client and the stream that it publishes to.
-type Publisher = (Arc<str>, Arc<str>);
+pub(super) type Publisher = (Arc<str>, Arc<str>);
 
 /// A time in which a client published to a stream in vain.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub struct Outage {
     pub client: Arc<str>,
     /// The stream.
     pub stream: Arc<str>,
-    /// The first publish that failed.
+    /// The first publish that failed, or had to wait for a connection.
     pub from: Moment,
     /// The time of the next answer, or else of the last failure.
     pub to: Time,

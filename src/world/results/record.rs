@@ -18,6 +18,7 @@ use super::placements::Placements;
 use super::publishes::Publishes;
 use super::series::Buckets;
 use super::teams::Teams;
+use super::waits::Waits;
 use super::{Moment, Placement, TrackedMessage};
 
 /// Everything that the results of a world are computed from.
@@ -30,6 +31,7 @@ pub(in crate::world) struct Record {
     pub(super) faults: FaultSpans,
     pub(super) failovers: Failovers,
     teams: Teams,
+    waits: Waits,
     /// True if a server has ever gone down. Until then, none can have lost a message.
     pub(super) has_crashed: bool,
     /// The number of the next event to read.
@@ -60,6 +62,7 @@ impl Record {
     /// Brings everything up to the world's time, for its results.
     pub(super) fn finish(&mut self, world: &World) {
         self.read(world);
+        self.waits.finish(&mut self.publishes.outages, world.now());
         self.read_gauges(world);
         self.buckets.reach(world.now());
     }
@@ -131,12 +134,17 @@ impl Record {
             }
             EventKind::Crashed { .. } | EventKind::Removed => {
                 publishes.client_ended(messages, placements, place, moment);
+                self.waits.client_ended(&mut publishes.outages, place, moment.at);
                 self.has_crashed |= world.server(place).is_some();
                 (self.changed_at, self.faults_changed) = (Some(moment.at), true);
             }
             EventKind::OneShotSet { one_shot: OneShotFault::Twice } => self.twins.push(event.id),
             EventKind::Note(Note::Server(note)) => self.read_note(world, place, note),
-            EventKind::Note(Note::Client(note)) => self.read_work(world, place, note),
+            EventKind::Note(Note::Client(note)) => {
+                let record = (world, &publishes.subjects, &mut publishes.outages);
+                self.waits.read_note(record, place, note);
+                self.read_work(world, place, note);
+            }
             _ => {}
         }
     }

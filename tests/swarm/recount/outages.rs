@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use windtunnel::client::{self, Call};
 use windtunnel::kernel::{EventId, ProcId, Span, Time};
 use windtunnel::nats::protocol::{ClientOp, ServerOp};
 use windtunnel::server::{self, Frame};
@@ -15,7 +16,7 @@ const PAUSE: Span = Span::secs(10);
 /// A client, a stream, and the beginning and the end of an outage.
 pub(super) type Outage = (String, String, Time, Time);
 
-/// A publish, until its client stopped waiting.
+/// A publish, until its client stopped waiting for an answer, or for a connection to send it.
 struct Try {
     stream: String,
     sent: Time,
@@ -71,9 +72,12 @@ pub(super) fn outages(
             _ => {}
         }
     }
+    let waits = waits(world, &stream_of);
+    let sent = tries.iter().map(|((client, _), one)| (*client, one));
+    let waited = waits.iter().map(|(client, one)| (*client, one));
     let mut publishers: BTreeMap<(&str, &str), Vec<&Try>> = BTreeMap::new();
-    for ((client, _), one) in tries.iter().filter(|(_, one)| one.ended <= world.now()) {
-        publishers.entry((world.name(*client), &one.stream)).or_default().push(one);
+    for (client, one) in sent.chain(waited).filter(|(_, one)| one.ended <= world.now()) {
+        publishers.entry((world.name(client), &one.stream)).or_default().push(one);
     }
     let mut all = Vec::new();
     for ((client, stream), mut tries) in publishers {
@@ -81,6 +85,75 @@ pub(super) fn outages(
         let times = of_publisher(&tries).into_iter();
         all.extend(times.map(|(from, to)| (client.to_owned(), stream.to_owned(), from, to)));
     }
+    all
+}
+
+/// Returns the times for which publishes waited for a connection, in the order of their calls.
+fn waits(
+    world: &World,
+    stream_of: &impl Fn(ProcId, &str, &BTreeSet<String>) -> Option<String>,
+) -> Vec<(ProcId, Try)> {
+    let (mut connected, mut failed, mut deleted) =
+        (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    let (mut subjects, mut all) = (BTreeMap::new(), Vec::new());
+    let mut open: Vec<(ProcId, client::OpId, Try)> = Vec::new();
+    for event in world.sim().trace().iter() {
+        let client = event.place;
+        let note =
+            if let EventKind::Note(Note::Client(note)) = &event.kind { Some(note) } else { None };
+        if let Some(client::Note::OpStarted { op, call }) = note
+            && let Call::JsPublish { message, .. } | Call::JsPublishAll { message, .. } = &**call
+        {
+            subjects.insert((client, *op), &message.subject);
+        }
+        let is_gone = matches!(event.kind, EventKind::Crashed { .. } | EventKind::Removed);
+        let ends = |own| match note {
+            Some(client::Note::Connected { .. }) => true,
+            Some(client::Note::OpEnded { op, .. }) => *op == own,
+            _ => is_gone,
+        };
+        for (_, _, one) in open.extract_if(.., |(by, op, _)| *by == client && ends(*op)) {
+            // A client that has never failed to connect has only just started.
+            if failed.contains(&client) {
+                all.push((client, Try { ended: event.at, end: Some(event.id), ..one }));
+            }
+        }
+        match (note, &event.kind) {
+            (Some(client::Note::Connected { .. }), _) => {
+                connected.insert(client);
+            }
+            (Some(client::Note::Disconnected { .. }), _) => {
+                connected.remove(&client);
+                failed.insert(client);
+            }
+            (Some(client::Note::OpStarted { op, .. } | client::Note::Retried { op, .. }), _)
+                if !connected.contains(&client) =>
+            {
+                let subject = subjects.get(&(client, *op));
+                if let Some(stream) =
+                    subject.and_then(|subject| stream_of(client, subject, &deleted))
+                {
+                    let (sent, ended) = (event.at, world.now());
+                    open.push((
+                        client,
+                        *op,
+                        Try { stream, sent, ended, end: None, is_answered: false },
+                    ));
+                }
+            }
+            (_, EventKind::Note(Note::Server(server::Note::StreamDeleted { stream, .. }))) => {
+                deleted.insert(stream.to_string());
+            }
+            _ if is_gone => {
+                connected.remove(&client);
+                failed.remove(&client);
+            }
+            _ => {}
+        }
+    }
+    let lasting = open.into_iter().filter(|(client, ..)| failed.contains(client));
+    all.extend(lasting.map(|(client, _, one)| (client, one)));
+    all.retain(|(_, one)| one.sent < one.ended);
     all
 }
 

@@ -8,6 +8,7 @@ mod growth;
 mod labels;
 mod lessons;
 mod long_run;
+mod outages;
 mod outcomes;
 mod regions;
 mod reload;
