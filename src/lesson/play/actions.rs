@@ -55,7 +55,8 @@ impl Playthrough {
                 let (item, line) = (work.at.1, work.line());
                 work.entry = None;
                 self.record(world, LessonEvent::Failed { item, line, what });
-                return Some(inputs);
+                // In a quiet world, no event would make the lesson look again.
+                return if inputs.is_empty() { self.poll_actions(world) } else { Some(inputs) };
             }
             work.entry = None;
         }
@@ -130,10 +131,11 @@ impl Playthrough {
         Ok(vec![input])
     }
 
-    /// Returns the time at which a typed line has been waited for long enough.
+    /// Returns the time at which a typed line or a condition has been waited for long enough.
     pub(super) fn command_deadline(&self) -> Option<Time> {
-        let typed = self.work.as_ref()?.entry?;
-        self.session.entries().get(typed).map(|entry| entry.at + PATIENCE + Span(1))
+        let work = self.work.as_ref()?;
+        let typed = work.entry.and_then(|typed| self.session.entries().get(typed));
+        typed.map(|entry| entry.at).or(work.since).map(|since| since + PATIENCE + Span(1))
     }
 
     /// Returns whether all actions of this item are done.
