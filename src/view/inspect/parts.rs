@@ -158,6 +158,11 @@ pub(super) fn one_line(value: &Value) -> String {
     }
 }
 
+/// Returns whether a server leads the meta group. One that is down keeps its last role only in its state.
+pub(super) fn is_meta_leader(server: &Server, state: Option<ProcState>) -> bool {
+    state != Some(ProcState::Down) && server.meta().is_some_and(|meta| meta.is_leader())
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::json;
@@ -191,9 +196,4 @@ mod tests {
         assert_eq!([said(0), said(1), said(2)], ["0 streams", "1 stream", "2 streams"]);
         assert_eq!(stat("copies", "1 of 3").name, "copies");
     }
-}
-
-/// Returns whether a server leads the meta group. One that is down keeps its last role only in its state.
-pub(super) fn is_meta_leader(server: &Server, state: Option<ProcState>) -> bool {
-    state != Some(ProcState::Down) && server.meta().is_some_and(|meta| meta.is_leader())
 }
