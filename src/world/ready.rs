@@ -1,4 +1,4 @@
-//! Whether the servers of a world have found each other, after their start or after a fault.
+//! Readiness of a world: its servers have found each other, after their start or after a fault.
 
 use crate::kernel::{ProcId, ProcState};
 use crate::server::Server;

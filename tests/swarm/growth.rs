@@ -60,7 +60,7 @@ impl Storm {
         self.grow(Growth::AddRegion { name, servers, link });
     }
 
-    /// Denies one more subject, which nobody uses: only the restarts have an effect.
+    /// Denies one more subject, which no client uses: only the restarts have an effect.
     fn deny(&mut self) {
         let links = self.plan.topology.links.clone();
         if !links.is_empty() {

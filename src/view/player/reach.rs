@@ -1,4 +1,4 @@
-//! Whether faults leave a way to a server or a region. If they do not, waiting is of no use.
+//! Reachability of servers and regions under faults. Waiting for one that is unreachable is of no use.
 
 use std::collections::BTreeSet;
 
