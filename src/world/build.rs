@@ -93,6 +93,11 @@ impl World {
             }
         }
         world.settle(Span::millis(500), guard)?;
+        // Mirrors and sources take longer to connect when their origins are in distant clusters.
+        let end = world.now() + SETUP_LIMIT;
+        while world.has_gateways() && !world.follows_all_origins() && world.now() < end {
+            world.settle(Span::millis(500), guard)?;
+        }
         // Subscribers and workers are ready before the first message is published.
         let publishes =
             |spec: &&ClientSpec| matches!(spec.behaviour, Some(Behaviour::Publisher(_)));

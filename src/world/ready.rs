@@ -1,5 +1,6 @@
 //! Readiness of a world: its servers have found each other, after their start or after a fault.
 
+use crate::jetstream::sourcing::Phase;
 use crate::kernel::{ProcId, ProcState};
 use crate::server::Server;
 
@@ -11,6 +12,15 @@ impl World {
     pub fn is_ready(&self) -> bool {
         let mut running = self.servers().filter(|(_, state, _)| *state == ProcState::Up);
         running.all(|(_, _, server)| self.has_joined(server))
+    }
+
+    /// Returns whether every mirror and source whose origin exists has a consumer there.
+    pub(super) fn follows_all_origins(&self) -> bool {
+        self.sourcings().iter().all(|view| {
+            let name = &view.sourcing.source().name;
+            matches!(view.sourcing.phase(), Phase::Following { .. })
+                || view.origin_cluster.and_then(|cluster| self.stream(cluster, name)).is_none()
+        })
     }
 
     fn has_joined(&self, server: &Server) -> bool {
