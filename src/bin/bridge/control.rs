@@ -25,6 +25,7 @@ use windtunnel::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, LAME_DUCK, STOP};
 
 use super::console_client;
 use super::engine::ServerName;
+use super::links;
 use super::serve::Bridge;
 use super::shutdown;
 
@@ -217,7 +218,7 @@ async fn link(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
     } else {
         Input::Heal { a: a.clone(), b: b.clone() }
     })?;
-    while bridge.engine.borrow().are_linked(&a, &b) == cut {
+    while !links::are_all(bridge.engine.borrow().world(), [&a, &b], !cut) {
         bridge.polled().await;
     }
     Ok(())

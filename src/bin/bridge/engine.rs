@@ -458,19 +458,6 @@ impl Engine {
         self.closed_conns.iter()
     }
 
-    /// Returns whether the leaf links or gateways from one cluster to another are up, for all servers that
-    /// run.
-    pub(crate) fn are_linked(&self, from: &str, to: &str) -> bool {
-        let mut dialling = self.world.servers().filter(|(_, state, server)| {
-            *state == ProcState::Up && *server.config().cluster == *from
-        });
-        dialling.all(|(_, _, server)| {
-            let router = server.router();
-            router.leafs().any(|link| link.is_spoke && link.cluster == to)
-                || router.gateways().any(|link| link.is_outbound && link.cluster == to)
-        })
-    }
-
     /// Returns whether a server accepts clients: it is neither down nor in lame duck mode.
     pub(crate) fn takes_clients(&self, server_name: &ServerName) -> bool {
         takes_clients(&self.world, server_name)

@@ -30,6 +30,7 @@ mod control;
 mod engine;
 mod flags;
 mod input_log;
+mod links;
 mod log;
 mod monitor;
 mod options;
