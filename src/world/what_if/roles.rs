@@ -189,7 +189,9 @@ impl StandIns {
                 Input::Restart { process: self.get(Family::Down, process)? }
             }
             Input::Grow(Growth::Retire { server }) => {
-                Input::Grow(Growth::Retire { server: self.get(Family::Down, server)? })
+                let server =
+                    self.get(Family::Down, server).map_err(|_| format!("{server} is not down"))?;
+                Input::Grow(Growth::Retire { server })
             }
             Input::Resume { process } => {
                 Input::Resume { process: self.get(Family::Paused, process)? }
@@ -241,7 +243,7 @@ impl StandIns {
         let taken: Vec<String> = others.filter_map(|name| self.get(family, name).ok()).collect();
         let free = world
             .processes_of(cluster)
-            .filter(|id| !taken.iter().any(|one| one == world.name(*id)));
+            .filter(|id| !world.is_removed(*id) && !taken.iter().any(|one| one == world.name(*id)));
         let best = free.max_by_key(|server| victim.likeness(world, *server));
         self.chosen.insert(key, Some(best.map_or(&*victim.name, |id| world.name(id)).to_owned()));
         Ok(())

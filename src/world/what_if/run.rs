@@ -1,8 +1,10 @@
 //! A run as data.
 
+use std::collections::BTreeSet;
+
 use crate::kernel::LoggedInput;
 use crate::world::topology::MAX_SERVERS;
-use crate::world::{Cluster, Growth, Input, Topology};
+use crate::world::{Cluster, ClusterLink, Growth, Input, LinkKind, Topology};
 
 /// Everything that defines a run, bit for bit.
 #[derive(Debug, Clone, PartialEq)]
@@ -13,6 +15,38 @@ pub struct Run {
     pub inputs: Vec<LoggedInput<Input>>,
     /// The position at which it ends.
     pub end: u64,
+}
+
+impl Run {
+    /// Returns all clusters that it ever has: see [`clusters`].
+    pub(super) fn clusters(&self) -> Vec<Cluster> {
+        clusters(&self.topology, self.inputs.iter().map(|logged| &logged.input))
+    }
+}
+
+/// Returns the links between clusters that a world has after some inputs.
+pub(super) fn links<'a>(
+    topology: &Topology,
+    inputs: impl Iterator<Item = &'a Input>,
+) -> Vec<ClusterLink> {
+    let added = inputs.filter_map(|input| match input {
+        Input::Grow(Growth::AddRegion { link: Some(link), .. } | Growth::AddLink { link }) => {
+            Some(link.clone())
+        }
+        _ => None,
+    });
+    topology.links.iter().cloned().chain(added).collect()
+}
+
+/// Returns a name for the JetStream of a cluster: the least among those of the clusters that share it.
+pub(super) fn jetstream<'a>(links: &'a [ClusterLink], cluster: &'a str) -> &'a str {
+    let mut joined = BTreeSet::from([cluster]);
+    let gateways = links.iter().filter(|link| link.kind == LinkKind::Gateway);
+    let ends = gateways.map(|link| [&*link.from, &*link.to]);
+    while let Some(more) = ends.clone().find(|[a, b]| joined.contains(a) != joined.contains(b)) {
+        joined.extend(more);
+    }
+    joined.first().copied().unwrap_or(cluster)
 }
 
 /// Returns the clusters that a world has after some inputs, each with as many servers as it ever had, and

@@ -28,7 +28,7 @@ pub(super) static ACK_WAIT: ChangeKind = ChangeKind {
 
 fn subject(run: &Run, target: &str) -> String {
     match *target.split('/').collect::<Vec<_>>() {
-        [_, stream, name] if run.topology.clusters.len() == 1 => format!("{name} of {stream}"),
+        [_, stream, name] if run.clusters().len() == 1 => format!("{name} of {stream}"),
         [cluster, stream, name] => format!("{name} of {stream} in {cluster}"),
         _ => target.to_owned(),
     }

@@ -88,7 +88,7 @@ pub(super) fn check_switch(_: &Run, _: &str, value: u64) -> Result<(), String> {
 
 /// Returns a name such as `us-east/ORDERS`, without the cluster if there is only one.
 pub(super) fn in_cluster(run: &Run, target: &str) -> String {
-    match (target.split_once('/'), run.topology.clusters.len()) {
+    match (target.split_once('/'), run.clusters().len()) {
         (Some((_, name)), 1) => name.to_owned(),
         (Some((cluster, name)), _) => format!("{name} in {cluster}"),
         (None, _) => target.to_owned(),

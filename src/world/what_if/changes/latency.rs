@@ -4,8 +4,8 @@
 //! leaders, and a setup that would time out over a slow link does not get in the way.
 
 use crate::kernel::{LinkSpec, Span};
-use crate::world::what_if::run::Run;
-use crate::world::{ClientSpec, Growth, Input, Role, Topology};
+use crate::world::what_if::run::{Run, clusters, links};
+use crate::world::{ClientSpec, Cluster, ClusterLink, Growth, Input, Role};
 
 use super::kind::{ChangeKind, Visitor, check_span, parse_span};
 use super::plan::Plan;
@@ -34,6 +34,8 @@ fn subject(_: &Run, target: &str) -> String {
 
 fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
     let Plan { topology, opening, inputs } = plan;
+    let clusters = clusters(topology, inputs.iter().flatten());
+    let links = links(topology, inputs.iter().flatten());
     for link in &topology.links {
         if let Some(spec) = changed(visitor, (&link.from, &link.to), None, link.link) {
             opening.push(Input::Link { a: link.from.clone(), b: link.to.clone(), spec });
@@ -50,18 +52,18 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
             opening.extend(others.map(|b| Input::Link { a: name(a), b: name(b), spec }));
         }
     }
-    opening.extend(topology.clients.iter().filter_map(|app| access(topology, visitor, app)));
+    opening.extend(topology.clients.iter().filter_map(|app| access(&clusters, visitor, app)));
     for (action, inputs) in inputs.iter_mut().enumerate() {
         match inputs.first_mut() {
             Some(Input::AddClient(app)) => {
-                let link = access(topology, visitor, app);
+                let link = access(&clusters, visitor, app);
                 inputs.extend(link);
             }
             Some(Input::MoveClient { client, cluster, .. }) => {
                 let known = topology.clients.iter().find(|app| app.name == *client);
                 let app =
                     ClientSpec::new(client, cluster, known.map(|app| app.role).unwrap_or_default());
-                inputs.extend(access(topology, visitor, &app));
+                inputs.extend(access(&clusters, visitor, &app));
             }
             Some(Input::Grow(
                 Growth::AddRegion { link: Some(link), .. } | Growth::AddLink { link },
@@ -70,7 +72,9 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
                 link.link = new.unwrap_or(link.link);
             }
             Some(Input::Link { a, b, spec }) => {
-                if let Some(new) = changed(visitor, ends(topology, a, b), Some(action), *spec) {
+                if let Some(new) =
+                    changed(visitor, ends(&clusters, &links, a, b), Some(action), *spec)
+                {
                     *spec = new;
                 }
             }
@@ -80,8 +84,8 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
 }
 
 /// Visits the links of an app to its cluster, and returns the input that changes them.
-fn access(topology: &Topology, visitor: &mut Visitor<'_>, app: &ClientSpec) -> Option<Input> {
-    let cluster = topology.clusters.iter().find(|cluster| cluster.name == app.cluster);
+fn access(clusters: &[Cluster], visitor: &mut Visitor<'_>, app: &ClientSpec) -> Option<Input> {
+    let cluster = clusters.iter().find(|cluster| cluster.name == app.cluster);
     let cluster = cluster.filter(|_| app.role != Role::Console)?;
     let spec = changed(visitor, (&app.name, &cluster.name), None, cluster.access)?;
     Some(Input::Link { a: app.name.clone(), b: cluster.name.clone(), spec })
@@ -100,10 +104,15 @@ fn changed(
 
 /// Returns the ends of the link that an input changes, as the topology names them: the clusters of two
 /// servers in different regions, or an app and its cluster.
-fn ends<'a>(topology: &Topology, a: &'a str, b: &'a str) -> (&'a str, &'a str) {
+fn ends<'a>(
+    clusters: &[Cluster],
+    links: &[ClusterLink],
+    a: &'a str,
+    b: &'a str,
+) -> (&'a str, &'a str) {
     let cluster = |name: &'a str| name.split('/').next().unwrap_or(name);
-    let is_app = |name| !topology.clusters.iter().any(|one| one.name == cluster(name));
-    let is_link = |a, b| topology.links.iter().any(|link| link.from == a && link.to == b);
+    let is_app = |name| !clusters.iter().any(|one| one.name == cluster(name));
+    let is_link = |a, b| links.iter().any(|link| link.from == a && link.to == b);
     match (cluster(a), cluster(b)) {
         (one, other) if is_app(a) || is_link(one, other) => (one, other),
         (one, other) if is_app(b) || is_link(other, one) => (other, one),

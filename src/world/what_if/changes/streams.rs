@@ -1,10 +1,12 @@
 //! The replicas and the storage of a stream, a bucket or an object store.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
 use crate::client::{Call, kv, object};
 use crate::nats::api::Storage;
-use crate::world::what_if::run::{Run, clusters};
+use crate::world::what_if::run::{Run, jetstream, links};
 
 use super::kind::{ChangeKind, Visitor, check_switch, in_cluster};
 use super::plan::{Plan, api_subject, edit_body};
@@ -60,7 +62,7 @@ const fn storage_name(in_memory: bool) -> &'static str {
 
 fn check_replicas(run: &Run, target: &str, replicas: u64) -> Result<(), String> {
     let name = target.split('/').next().unwrap_or_default();
-    let all = clusters(&run.topology, run.inputs.iter().map(|logged| &logged.input));
+    let all = run.clusters();
     let cluster = all.iter().find(|cluster| cluster.name == name);
     let servers = cluster.map_or(1, |cluster| cluster.servers.len() as u64);
     if (1..=servers).contains(&replicas) {
@@ -78,17 +80,25 @@ fn visit_storage(plan: &mut Plan, visitor: &mut Visitor<'_>) {
 }
 
 /// Lets a function edit the configuration in each call that creates or updates a stream. It gets the stream
-/// as `cluster/NAME`, and the index of the input.
+/// as `cluster/NAME`, and the index of the input. In a super-cluster, that is the cluster in which the stream
+/// begins, wherever it moves and whoever asks.
 pub(super) fn for_each_stream(
     plan: &mut Plan,
     mut edit: impl FnMut(&str, Option<usize>, &mut Config),
 ) {
+    let links = links(&plan.topology, plan.inputs.iter().flatten());
+    let mut targets: BTreeMap<(String, String), String> = BTreeMap::new();
     plan.for_each_call(|place, call| {
+        let own = jetstream(&links, place.cluster);
         // Returns the new configuration, if there is one.
-        let mut changed = |name: &str, replicas: u64, in_memory: bool| {
+        let mut changed = |name: &str, placed: Option<&str>, replicas: u64, in_memory: bool| {
+            let placed = placed.filter(|cluster| jetstream(&links, cluster) == own);
+            let target = targets
+                .entry((own.to_owned(), name.to_owned()))
+                .or_insert_with(|| format!("{}/{name}", placed.unwrap_or(place.cluster)));
             let before = Config { replicas: replicas.max(1), in_memory };
             let mut config = before;
-            edit(&format!("{}/{name}", place.cluster), place.action, &mut config);
+            edit(target, place.action, &mut config);
             (config != before).then_some(config)
         };
         let storage =
@@ -98,7 +108,7 @@ pub(super) fn for_each_stream(
                 let mut config = op.config.clone().unwrap_or_default();
                 let in_memory = config.storage == Some(Storage::Memory);
                 if let Some(new) =
-                    changed(&format!("KV_{}", op.bucket), config.replicas.into(), in_memory)
+                    changed(&format!("KV_{}", op.bucket), None, config.replicas.into(), in_memory)
                 {
                     (config.replicas, config.storage) = (new.replicas as u32, storage(new));
                     op.config = Some(config);
@@ -108,7 +118,8 @@ pub(super) fn for_each_stream(
                 let mut config = op.config.clone().unwrap_or_default();
                 let replicas = config.replicas.map_or(1, u64::from);
                 let in_memory = config.storage == Some(Storage::Memory);
-                if let Some(new) = changed(&format!("OBJ_{}", op.bucket), replicas, in_memory) {
+                if let Some(new) = changed(&format!("OBJ_{}", op.bucket), None, replicas, in_memory)
+                {
                     (config.replicas, config.storage) = (Some(new.replicas as u32), storage(new));
                     op.config = Some(config);
                 }
@@ -119,7 +130,8 @@ pub(super) fn for_each_stream(
                     let replicas = fields.get("num_replicas").and_then(Value::as_u64).unwrap_or(1);
                     let in_memory =
                         fields.get("storage").is_some_and(|storage| storage == "memory");
-                    if let Some(new) = changed(&name, replicas, in_memory) {
+                    let placed = fields.get("placement").and_then(|it| it.get("cluster")?.as_str());
+                    if let Some(new) = changed(&name, placed, replicas, in_memory) {
                         fields.insert("num_replicas".to_owned(), new.replicas.into());
                         fields.insert("storage".to_owned(), storage_name(new.in_memory).into());
                     }
