@@ -71,6 +71,7 @@ fn wire_line(player: PlayerHandle, all: Memo<Arc<Vec<WireLine>>>, line: WireLine
             all.read().iter().find(|now| now.event == event).map(|it| (it.highlighted, it.now));
         now.unwrap_or_default()
     });
+    let link = line.link.map(|link| format!(" · {link}")).unwrap_or_default();
     let hover = move |entity| player.dispatch(PlayerCommand::Hover(entity));
     view! {
         <button
@@ -84,7 +85,7 @@ fn wire_line(player: PlayerHandle, all: Memo<Arc<Vec<WireLine>>>, line: WireLine
             on:pointerenter=move |_| hover(Some(Entity::Event(event)))
             on:pointerleave=move |_| hover(None)
         >
-            <span class="wire__way">{format!("{} → {}", line.from, line.to)}</span>
+            <span class="wire__way">{format!("{} → {}{link}", line.from, line.to)}</span>
             <span class="wire__verb" style:color=line.class.token().var()>{line.verb}</span>
             <span class="wire__rest">{format!(" {}", line.rest)}</span>
             <span class="wire__body">{line.body.join("\n")}</span>

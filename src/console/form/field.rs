@@ -197,6 +197,8 @@ impl Field {
     /// Returns whether the line makes no sense without it.
     pub fn is_required(&self) -> bool {
         match self.place {
+            // An action that proposes a region is about one, even if its command can do without.
+            _ if self.flag.kind == Kind::Cluster && !self.offered.is_empty() => true,
             FieldKind::Argument { required } => required,
             FieldKind::Region => true,
             FieldKind::Flag if self.is_choice => true,

@@ -196,7 +196,9 @@ pub(super) fn gateway_op(
     op: &GatewayOp,
     to: ProcId,
 ) -> CaptionBuilder {
-    let tells = |out: CaptionBuilder, what| out.text(" tells ").process(names, to).text(what);
+    let tells = |out: CaptionBuilder, what| {
+        out.text(" tells ").process(names, to).text(" over the gateway").text(what)
+    };
     match op {
         GatewayOp::Message { message, to: None, queues, plain, .. }
             if matches!(kind_of_reply(message), Reply::No)
@@ -239,8 +241,8 @@ pub(super) fn gateway_op(
         GatewayOp::Unsub { subject, .. } => {
             tells(out, " that its cluster has no subscriber for ").subject(subject)
         }
-        GatewayOp::Ping => pings(names, out, to),
-        GatewayOp::Pong => pongs(names, out, to),
+        GatewayOp::Ping => pings(names, out, to).text(", over the gateway"),
+        GatewayOp::Pong => pongs(names, out, to).text(", over the gateway"),
     }
 }
 

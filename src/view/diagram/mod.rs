@@ -264,9 +264,13 @@ impl Drawing<'_> {
                 frame,
                 Some(server::Frame::Route(_) | server::Frame::Leaf(_) | server::Frame::Gateway(_))
             );
+            // The lanes do not show how two clusters are joined.
+            let is_gateway = matches!(frame, Some(server::Frame::Gateway(_)));
             let wanted = match arrow.class {
                 Class::Mirror => true,
-                Class::Publish | Class::Deliver | Class::Rejection | Class::Ack => to_or_from_app,
+                Class::Publish | Class::Deliver | Class::Rejection | Class::Ack => {
+                    to_or_from_app || is_gateway
+                }
                 _ => false,
             };
             let none = arrow.is_tick() || arrow.a.distance(arrow.b) < 24.0;
@@ -277,7 +281,7 @@ impl Drawing<'_> {
             else {
                 continue;
             };
-            let label = |t: f64| {
+            let label = |text: &String, t: f64| {
                 let at = arrow.a.lerp(arrow.b, t);
                 Label {
                     text: text.clone(),
@@ -288,7 +292,10 @@ impl Drawing<'_> {
                 }
             };
             let places = [0.5, 0.3, 0.7, 0.2, 0.8];
-            arrow.label = places.into_iter().find_map(|t| self.placer.label(label(t)));
+            let named = is_gateway.then(|| format!("gateway: {text}"));
+            arrow.label = named.iter().chain([&text]).find_map(|text| {
+                places.into_iter().find_map(|t| self.placer.label(label(text, t)))
+            });
         }
     }
 

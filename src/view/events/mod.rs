@@ -1,6 +1,7 @@
 //! The events of the trace as the page sees them: their kinds, their filters, and those that count as steps.
 
 pub mod filter;
+mod gateway_reply;
 pub(crate) mod kinds;
 pub mod message_trace;
 pub(crate) mod related;

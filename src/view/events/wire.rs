@@ -1,8 +1,8 @@
 //! Frames as protocol lines.
 //!
 //! The client protocol comes from the one codec of the `nats` layer, byte by byte. Between servers the
-//! protocol lines are those of routes (`RMSG`, `RS+`, `RS-`); Raft's messages are binary there, so their
-//! fields are written out.
+//! protocol lines are those of routes and gateways (`RMSG`, `RS+`, `RS-`); Raft's messages are binary there,
+//! so their fields are written out.
 
 use std::sync::Arc;
 
@@ -25,6 +25,8 @@ use crate::view::base::names::Names;
 use crate::view::base::traffic_class::Class;
 use crate::view::model::{Direction, WireLine};
 use crate::view::query::stream_content::{command_text, consumer_command_text};
+
+use super::gateway_reply::with_prefixes;
 
 /// The highest number of characters shown of a line.
 const LINE: usize = 4_000;
@@ -57,7 +59,7 @@ impl WireText {
 /// Returns the frame that was sent with an event, as a line of the wire view; none for other events.
 pub fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLine> {
     let EventKind::Sent { to, frame, .. } = &event.kind else { return None };
-    let text = wire_text(frame);
+    let text = sent_text(names, event, frame);
     let (verb, rest) = text.line.split_once(' ').unwrap_or((&text.line, ""));
     Some(WireLine {
         event: event.id,
@@ -69,6 +71,7 @@ pub fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLi
             Frame::Server(_) => Direction::ToApp,
             Frame::Route(_) | Frame::Leaf(_) | Frame::Gateway(_) => Direction::Between,
         },
+        link: link(frame),
         verb: verb.to_owned(),
         rest: rest.to_owned(),
         body: text.body,
@@ -77,6 +80,21 @@ pub fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLi
         highlighted,
         now: false,
     })
+}
+
+/// Returns the kind of link between servers that a frame takes; none for the connection of an app.
+pub const fn link(frame: &Frame) -> Option<&'static str> {
+    match frame {
+        Frame::Client(_) | Frame::Server(_) => None,
+        Frame::Route(_) => Some("route"),
+        Frame::Leaf(_) => Some("leaf link"),
+        Frame::Gateway(_) => Some("gateway"),
+    }
+}
+
+/// Returns the frame that was sent with an event as text, with the parts that depend on earlier events.
+pub fn sent_text(names: Names<'_>, event: &Event, frame: &Frame) -> WireText {
+    wire_text(with_prefixes(names, event).as_ref().unwrap_or(frame))
 }
 
 /// Returns a frame as text.

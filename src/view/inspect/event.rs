@@ -11,7 +11,7 @@ use crate::view::base::traffic_class::Class;
 use crate::view::caption;
 use crate::view::caption::cause_chain::why;
 use crate::view::events::kinds;
-use crate::view::events::wire::wire_text;
+use crate::view::events::wire::{link, sent_text};
 use crate::view::model::{Fact, Inspection, Section, Tab};
 use crate::world::Event;
 
@@ -31,10 +31,12 @@ pub(super) fn inspect(names: Names<'_>, id: EventId) -> Option<Inspection> {
     let class = sending.and_then(|(event, ..)| Class::of(names.trace(), event));
     let tone = class.map_or(Token::Muted, Class::token);
     let mut tabs = Vec::new();
-    let mut sections = vec![facts("", about(names, event))];
+    let mut about = about(names, event);
+    about.extend(sending.and_then(|(.., frame)| link(frame)).map(|link| fact("link", link)));
+    let mut sections = vec![facts("", about)];
     let mut stats = vec![stat("event", id.0)];
-    if let Some((_, _, frame)) = sending {
-        let text = wire_text(frame);
+    if let Some((sending, _, frame)) = sending {
+        let text = sent_text(names, sending, frame);
         stats.push(stat("bytes", text.bytes));
         sections.extend(frame.message().map(headers));
         sections.push(Section::Code {

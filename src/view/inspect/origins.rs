@@ -23,17 +23,12 @@ pub(super) fn sections(names: Names<'_>, view: &StreamView<'_>) -> Vec<Section> 
     if !into.is_empty() {
         let title =
             if into.iter().all(|flow| flow.word() == "mirror") { "Mirror of" } else { "Sources" };
-        let columns = vec![
-            "Origin",
-            "Subjects",
-            "Status",
-            "Last heard",
-            "Really behind",
-            "Copied",
-            "Internal consumer",
-        ];
+        // One table with all columns would be wider than the panel.
+        let columns = vec!["Origin", "Status", "Really behind", "Last heard"];
         let rows = into.iter().map(|flow| origin(flow)).collect();
         sections.push(table(title, columns, rows, ""));
+        let rows = into.iter().map(|flow| progress(flow)).collect();
+        sections.push(table("Internal consumers", vec!["Origin", "Copied", "Name"], rows, ""));
         sections.extend(into.iter().map(|flow| removed_at_origin(names, flow)).take(1));
     }
     if !out.is_empty() {
@@ -55,20 +50,22 @@ pub(super) fn last_heard(names: Names<'_>, view: &StreamView<'_>) -> Option<Stri
 }
 
 fn origin(flow: &Flow<'_>) -> Row {
-    let copied = flow.view.as_ref().map_or_else(|| "–".to_owned(), |view| grouped(view.seq));
+    let takes = flow.takes().map(|takes| format!(": {takes}")).unwrap_or_default();
     Row {
         entity: Some(flow.entity()),
         tone: Some(flow.state.tone()),
         ..row(vec![
-            flow.origin(),
-            flow.takes().unwrap_or_else(|| "everything".to_owned()),
+            format!("{}{takes}", flow.origin()),
             flow.state.word().to_owned(),
-            time_since_heard(flow),
             grouped(flow.behind()),
-            copied,
-            consumer(flow),
+            time_since_heard(flow),
         ])
     }
+}
+
+fn progress(flow: &Flow<'_>) -> Row {
+    let copied = flow.view.as_ref().map_or_else(|| "–".to_owned(), |view| grouped(view.seq));
+    Row { entity: Some(flow.entity()), ..row(vec![flow.origin(), copied, consumer(flow)]) }
 }
 
 /// Returns the name of the internal consumer at the origin.

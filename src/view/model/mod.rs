@@ -200,6 +200,8 @@ pub struct WireLine {
     pub to: String,
     /// Its direction: from an app to its server, back, or between servers.
     pub direction: Direction,
+    /// The kind of link that it takes between two servers: "route", "leaf link" or "gateway".
+    pub link: Option<&'static str>,
     /// The verb: `PUB`, `MSG`, `RMSG` …
     pub verb: String,
     /// The rest of the protocol line, without the line end; invisible bytes are escaped.

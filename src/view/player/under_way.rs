@@ -13,6 +13,7 @@ use crate::view::query::causes::causes;
 use crate::view::query::flow::RECENT;
 use crate::view::query::promotion::Promoted;
 use crate::view::query::stream_content::{get, last_seq};
+use crate::view::query::stream_move::Move;
 use crate::world::bucket::{BucketKind, Revision, SubjectKind};
 use crate::world::{ConsumerView, StreamView, World};
 
@@ -209,19 +210,12 @@ impl Found<'_> {
         if stream.leader().is_none() {
             return self.add(Due::Soon, format!("{name} is electing a leader"));
         }
-        let assigned =
-            self.world.server(best.server).and_then(|at| at.assignments().get(stream.name));
-        if let Some(assigned) = assigned
-            && (assigned.desired.is_some()
-                || assigned.consumers.values().any(|consumer| consumer.desired.is_some())
-                || running > assigned.peers.len())
-        {
-            let replicas = count(assigned.config.num_replicas.unsigned_abs(), "replica");
-            let placed = assigned.config.placement.as_ref().map(|placement| &placement.cluster);
-            let mut clusters =
-                stream.replicas.iter().map(|one| self.world.cluster_name(one.server));
-            let to = placed.filter(|to| !to.is_empty() && clusters.any(|at| at != **to));
-            return self.add(Due::Soon, format!("{name} is moving to {}", to.unwrap_or(&replicas)));
+        if let Some(goal) = Move::of(self.world, stream) {
+            let to = match goal {
+                Move::Cluster(cluster) => cluster.to_owned(),
+                Move::Replicas(replicas) => count(replicas, "replica"),
+            };
+            return self.add(Due::Soon, format!("{name} is moving to {to}"));
         }
         let enough = last_seq(best.stream).saturating_sub(self.usual_lag());
         if let Some(behind) = up().find(|replica| last_seq(replica.stream) < enough) {

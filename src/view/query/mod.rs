@@ -11,3 +11,4 @@ pub(crate) mod overlap;
 pub(crate) mod partition;
 pub(crate) mod promotion;
 pub mod stream_content;
+pub(crate) mod stream_move;

@@ -13,6 +13,7 @@ use crate::view::layout::{ClusterLayout, TAPE};
 use crate::view::model::{Anchor, FlowLine, Label, Pill, Point, Rect, TextStyle};
 use crate::view::query::flow::{Flow, FlowState, lag};
 use crate::view::query::stream_content::{StoredMessage, Stream};
+use crate::view::query::stream_move::Move;
 use crate::world::StreamView;
 
 use super::stream_health::stream_health;
@@ -274,8 +275,8 @@ pub(super) fn badge(
     Some(Pill { rect: plate, label: Label { text, at, anchor: Anchor::Middle, style, tone } })
 }
 
-/// Returns what is wrong with a stream, or else the state of its flows, in texts of several lengths; none if
-/// there is nothing to say.
+/// Returns what is wrong with a stream, or else its move to another cluster or the state of its flows, in
+/// texts of several lengths; none if there is nothing to say.
 pub(super) fn status_texts(
     view: StageContext<'_>,
     stream: &StreamView<'_>,
@@ -283,6 +284,9 @@ pub(super) fn status_texts(
     let words = stream_health(view.names, stream, view.acked).words;
     if !words.is_empty() {
         return Some((words, Token::Fault));
+    }
+    if let Some(Move::Cluster(to)) = Move::of(view.names.world(), stream) {
+        return Some((vec![format!("moving to {to}"), "moving".to_owned()], Token::Deliver));
     }
     let flows: Vec<&Flow<'_>> = of(view, stream).collect();
     (!flows.is_empty()).then(|| together(&flows))

@@ -7,7 +7,7 @@ use crate::console::{State, consequences};
 use crate::world::faults::CRASH;
 use crate::world::scenes;
 
-fn one_order() -> Player {
+pub(super) fn one_order() -> Player {
     Player::new(World::new(scenes::one_order()).unwrap())
 }
 
@@ -28,7 +28,7 @@ fn watch(player: &mut Player) -> Vec<String> {
     watch_for(player, 60).into_iter().map(|(text, _)| text).collect()
 }
 
-fn run(player: &mut Player, line: &str) -> Vec<String> {
+pub(super) fn run(player: &mut Player, line: &str) -> Vec<String> {
     player.enter(line);
     let told = watch(player);
     let (_, output) = player.console_output().pop().unwrap();

@@ -4,6 +4,8 @@ mod actions;
 mod apps;
 mod buckets;
 mod failover;
+mod gateways;
+mod grown;
 mod growth;
 mod labels;
 mod lessons;

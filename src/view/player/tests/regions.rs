@@ -358,3 +358,14 @@ fn one_order_grows_a_mirror_and_an_aggregate_and_outlives_its_first_region() {
     says(&user.does(&first, "Publish", &[]), "cli-eu-west> nats pub orders.new");
     assert_eq!(user.finds_in(EU, "ORDERS-COPY").len(), 2);
 }
+
+#[test]
+fn a_form_that_moves_an_app_needs_a_region() {
+    let user = User::of(two_regions());
+    let app = Entity::App(user.0.world().process("checkout").unwrap());
+    for button in ["Move to another region", "Add fallback region"] {
+        let form = user.opens(&app, button, &[]);
+        let region = form.fields.iter().find(|field| !field.is_fixed).unwrap();
+        assert_eq!((&*region.value, region.is_required()), ("eu-west", true), "{button}");
+    }
+}
