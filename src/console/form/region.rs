@@ -6,23 +6,21 @@ use crate::console::commands::{Flag, Kind};
 use super::Form;
 use super::field::{Field, FieldKind};
 
-const REGION: Flag = Flag {
-    name: "region",
-    short: None,
-    kind: Kind::Cluster,
-    default: "",
-    many: false,
-    help: "The command runs through a connection there",
-};
+const REGION: Flag =
+    Flag { name: "region", short: None, kind: Kind::Cluster, default: "", many: false, help: "" };
 
 impl Form {
     /// Joins the forms of one action in several regions, by their names, into one that asks for the region
-    /// first. Returns nothing if `chosen` is not among them.
-    pub fn in_regions(variants: Vec<(String, Self)>, chosen: &str) -> Option<Self> {
+    /// first, and explains it with `help`. Returns nothing if `chosen` is not among them.
+    pub fn in_regions(
+        variants: Vec<(String, Self)>,
+        chosen: &str,
+        help: &'static str,
+    ) -> Option<Self> {
         let names: Vec<String> = variants.iter().map(|(name, _)| name.clone()).collect();
         let at = names.iter().position(|name| name == chosen)?;
         let asking = |(name, mut form): (String, Self)| {
-            let mut field = Field::other(FieldKind::Region, REGION);
+            let mut field = Field::other(FieldKind::Region, Flag { help, ..REGION });
             (field.is_first, field.is_choice) = (true, true);
             (field.offered, field.value, field.options) = (name.clone(), name, names.clone());
             form.fields.insert(0, field);

@@ -3,13 +3,14 @@
 use std::str::from_utf8;
 use std::sync::Arc;
 
+use serde::Serialize;
 use serde_json::json;
 
 use crate::client::kv::Operation;
 use crate::client::{Behaviour, Unanswered};
 use crate::console::form::filled;
 use crate::console::{domain, example_subject, is_running, origin, replicas_for, shares_jetstream};
-use crate::nats::api::to_json_text;
+use crate::nats::subject::overlaps;
 use crate::world::bucket::{BucketKind, Object, ObjectStore, Revision, SubjectKind};
 use crate::world::{StreamView, World};
 
@@ -148,7 +149,9 @@ impl<'a> Selection<'a> {
                 None => self.free("ALL"),
             },
             // Copies from several regions are told apart by their subjects.
-            "prefix" if self.world.topology().clusters.len() == 1 => String::new(),
+            "prefix" if self.world.topology().clusters.len() == 1 || self.has_unique_subjects() => {
+                String::new()
+            }
             "prefix" => format!("{}.>", self.value("cluster")?),
             "other" => self.seen_from_here(&self.other_stream()?).to_owned(),
             "others" => self.other_stream().map(|_| String::new())?,
@@ -316,6 +319,21 @@ impl<'a> Selection<'a> {
         clusters.filter(|at| *at != cluster && shares_jetstream(self.world, cluster, *at)).collect()
     }
 
+    /// Returns whether the selected stream is in the target's super-cluster, whose servers keep subjects
+    /// apart, and no stream elsewhere has any of its subjects.
+    fn has_unique_subjects(&self) -> bool {
+        let own = stream_of(self.entity).and_then(|name| self.world.stream(self.place(), name));
+        let Some(config) = own.as_ref().and_then(StreamView::config) else { return false };
+        let collides = |view: &StreamView<'_>| {
+            let mut subjects = view.config().into_iter().flat_map(|other| &other.subjects);
+            !shares_jetstream(self.world, view.cluster, self.target)
+                && subjects.any(|other| config.subjects.iter().any(|own| overlaps(own, other)))
+        };
+        self.world.is_in_super_cluster(self.target)
+            && shares_jetstream(self.world, self.place(), self.target)
+            && !self.world.streams().iter().any(collides)
+    }
+
     /// Returns the streams among which the name of a new one must be unique.
     fn beside_target(&self) -> impl Iterator<Item = StreamView<'a>> {
         let streams = self.world.streams().into_iter();
@@ -332,7 +350,7 @@ impl<'a> Selection<'a> {
     /// Returns the existing streams that can get the selected one as a source, with the sources they have.
     pub(crate) fn targets(&self) -> Vec<(String, Vec<String>)> {
         let with_sources = |view: StreamView<'_>| {
-            let sources = view.config()?.sources.iter().map(to_json_text).collect();
+            let sources = view.config()?.sources.iter().map(typed_json).collect();
             Some((view.name.to_string(), sources))
         };
         self.beside_target().filter(|view| self.can_feed(view)).filter_map(with_sources).collect()
@@ -381,6 +399,11 @@ impl<'a> Selection<'a> {
         let plain = self.world.streams().into_iter().find(is_other)?;
         Some(origin(self.world, plain.cluster, plain.name))
     }
+}
+
+/// Returns JSON as a person types it. Go would write `>` as an escape sequence.
+pub(super) fn typed_json<T: Serialize>(value: &T) -> String {
+    serde_json::to_string(value).unwrap_or_default()
 }
 
 /// Returns another value like this one: `db-1` becomes `db-2`.

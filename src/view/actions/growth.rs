@@ -26,6 +26,10 @@ pub(super) fn value(world: &World, entity: &Entity, hole: &str) -> Option<String
         ("new-region", _) => {
             REGIONS.into_iter().find(|name| world.cluster_index(name).is_none()).map(str::to_owned)
         }
+        ("link", _) => {
+            let has_gateways = world.is_in_super_cluster(cluster_of(world, entity)?);
+            Some(if has_gateways { "gateway" } else { "leaf" }.to_owned())
+        }
         ("regions", _) => (topology.clusters.len() > 1).then(String::new),
         ("unlinked", _) => {
             let own = &topology.clusters.get(cluster_of(world, entity)?)?.name;

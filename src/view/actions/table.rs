@@ -107,7 +107,7 @@ pub const ACTIONS: &[MenuAction] = &[
     action(
         AppliesTo::Cluster,
         "Add region",
-        "region add ?{new-region} --servers=?3 --link=?leaf --to=?{cluster} --latency=?40ms --force",
+        "region add ?{new-region} --servers=?3 --link=?{link} --to=?{cluster} --latency=?40ms --force",
     ),
     action(AppliesTo::Cluster, "Add server", "region add-server ?{cluster} --force"),
     action(
@@ -357,7 +357,12 @@ pub fn form(
     };
     let name = |cluster: usize| Some(world.topology().clusters.get(cluster)?.name.clone());
     let variants = regions.into_iter().map(|cluster| name(cluster).zip(form_in(cluster)));
-    Form::in_regions(variants.collect::<Option<_>>()?, &name(chosen)?)
+    let help = match action.line {
+        MOVE => "It moves to the servers there",
+        MIRROR | MIRROR_BUCKET | SOURCE => "The copies are stored there",
+        _ => "The command runs through a connection there",
+    };
+    Form::in_regions(variants.collect::<Option<_>>()?, &name(chosen)?, help)
 }
 
 /// Returns a step of advice as an action.

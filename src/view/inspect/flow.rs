@@ -40,7 +40,7 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
         entity: entity.clone(),
         kind: "replication",
         title: format!("{} → {}", flow.source.name, flow.stream),
-        place: match flow.origin_cluster {
+        place: match flow.origin_place(names.world()) {
             Some(origin) if origin != flow.cluster => {
                 format!("from {} to {}", names.cluster(origin), names.cluster(flow.cluster))
             }

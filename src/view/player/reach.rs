@@ -32,10 +32,38 @@ pub(super) fn are_joined(world: &World, from: usize, to: usize) -> bool {
     let sound = sim.links().filter(|(_, link)| !link.is_faulty());
     let ways: BTreeSet<(usize, usize)> =
         sound.filter_map(|((a, b), _)| cluster(a).zip(cluster(b))).collect();
-    let mut reached = BTreeSet::from([from]);
-    while let Some(&(a, b)) = ways.iter().find(|(a, b)| reached.contains(a) != reached.contains(b))
-    {
-        reached.extend([a, b]);
-    }
-    reached.contains(&to)
+    leads_to(world, &ways, &[from], to)
+}
+
+/// Returns whether a path of clusters can be continued to another one, over these pairs of linked clusters.
+fn leads_to(world: &World, ways: &BTreeSet<(usize, usize)>, path: &[usize], to: usize) -> bool {
+    let Some((&here, before)) = path.split_last() else { return false };
+    let jetstream = |cluster| world.topology().jetstream_of(cluster);
+    // What has come through a gateway is never sent through another one.
+    let is_detour = |next| {
+        jetstream(next) == jetstream(here)
+            && before.last().is_some_and(|last| jetstream(*last) == jetstream(here))
+    };
+    let linked = ways.iter().flat_map(|&(a, b)| [(a, b), (b, a)]).filter(|(a, _)| *a == here);
+    let mut onward =
+        linked.map(|(_, next)| next).filter(|next| !path.contains(next) && !is_detour(*next));
+    here == to || onward.any(|next| leads_to(world, ways, &[path, &[next]].concat(), to))
+}
+
+/// Returns a sentence, without a full stop, about a stream that a broken gateway keeps from another cluster;
+/// none if the two clusters have no gateway.
+pub(super) fn describe_broken_gateway(
+    world: &World,
+    stream: &str,
+    from: usize,
+    to: usize,
+) -> Option<String> {
+    let topology = world.topology();
+    let (here, there) = (&topology.clusters.get(from)?.name, &topology.clusters.get(to)?.name);
+    let why = match topology.gateways_of(here).len() {
+        1 => "",
+        _ => ": messages never detour through a third cluster",
+    };
+    let text = format!("{stream} cannot reach {there} until you heal the gateway{why}");
+    topology.has_gateway(here, there).then_some(text)
 }

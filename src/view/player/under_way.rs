@@ -17,7 +17,7 @@ use crate::view::query::stream_move::Move;
 use crate::world::bucket::{BucketKind, Revision, SubjectKind};
 use crate::world::{ConsumerView, StreamView, World};
 
-use super::reach::{are_joined, describe_cut, is_cut_off};
+use super::reach::{are_joined, describe_broken_gateway, describe_cut, is_cut_off};
 
 /// The longest wait that counts as soon.
 pub(super) const SOON: Span = Span::secs(60);
@@ -255,11 +255,16 @@ impl Found<'_> {
             let source =
                 one.origin_cluster.and_then(|at| world.stream(at, &one.sourcing.source().name));
             let is_trying = !is_heard || one.origin_server.is_none();
-            if source.is_none_or(|source| {
-                source.leader().is_none()
-                    || is_trying && !are_joined(world, one.cluster, source.cluster)
-            }) {
-                self.add(Due::Blocked, format!("{name} cannot reach {origin}"));
+            let led_in =
+                source.filter(|source| source.leader().is_some()).map(|source| source.cluster);
+            if led_in.is_none_or(|there| is_trying && !are_joined(world, one.cluster, there)) {
+                let what = led_in
+                    .and_then(|there| describe_broken_gateway(world, name, one.cluster, there))
+                    .unwrap_or_else(|| format!("{name} cannot reach {origin}"));
+                // One gateway can stop several sources.
+                if self.all.iter().all(|other| other.what != what) {
+                    self.add(Due::Blocked, what);
+                }
             } else if is_trying {
                 self.add(Due::Soon, format!("{name} is trying to reach {origin}"));
             } else if one.behind > self.usual_lag() {

@@ -200,6 +200,15 @@ impl<'a> Flow<'a> {
         self.origin_cluster.map(|cluster| Entity::Stream { cluster, name })
     }
 
+    /// Returns the cluster to show the origin in. One that a super-cluster lacks could be in any of its
+    /// clusters, so it has none.
+    pub fn origin_place(&self, world: &World) -> Option<usize> {
+        self.origin_cluster.filter(|cluster| {
+            !world.is_in_super_cluster(*cluster)
+                || world.stream(*cluster, &self.source.name).is_some()
+        })
+    }
+
     /// Describes the origin: its name, and its domain if that is another one.
     pub fn origin(&self) -> String {
         origin(self.source)
@@ -248,7 +257,7 @@ impl<'a> Flow<'a> {
             self.stream,
             place(self.cluster),
             self.source.name,
-            self.origin_cluster.map(place).unwrap_or_default(),
+            self.origin_place(world).map(place).unwrap_or_default(),
         );
         if self.kind == Kind::Source {
             text = format!(
@@ -256,7 +265,7 @@ impl<'a> Flow<'a> {
                 self.stream,
                 place(self.cluster).trim(),
                 self.source.name,
-                self.origin_cluster.map(place).unwrap_or_default()
+                self.origin_place(world).map(place).unwrap_or_default()
             );
         }
         if let Some(takes) = self.takes() {

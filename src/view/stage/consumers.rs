@@ -64,7 +64,8 @@ pub(super) fn draw(
         // The names of the consumers of watches, mirrors and sources are random.
         let watcher = Watcher::of(view.names, consumer).filter(|watcher| watcher.app.is_some());
         let watcher = watcher.map(|watcher| watcher.text(view.names));
-        let name = watcher.or_else(|| feeds(consumer)).unwrap_or_else(|| consumer.name.to_string());
+        let name =
+            watcher.or_else(|| feeds(view, consumer)).unwrap_or_else(|| consumer.name.to_string());
         let short = name.split_once(" in ").map_or(name.as_str(), |(short, _)| short);
         let texts = match takes(view, consumer) {
             Some(takes) => [format!("{short}: {takes}"), takes],
@@ -151,7 +152,7 @@ pub(super) fn watchers(
         let label = placer.label(Label {
             text: match watcher {
                 Some(watcher) => watcher.text(view.names),
-                None => feeds(consumer).unwrap_or_else(|| consumer.name.to_string()),
+                None => feeds(view, consumer).unwrap_or_else(|| consumer.name.to_string()),
             },
             at: Point::new(at.x + 8.0, at.y + 10.0),
             anchor: Anchor::Start,
@@ -180,9 +181,18 @@ pub(super) fn watchers(
     marks
 }
 
-/// Describes the consumer of a mirror or source: "feeds GLOBAL in analytics".
-fn feeds(consumer: &ConsumerView<'_>) -> Option<String> {
-    consumer.serves().map(|stream| format!("feeds {stream}"))
+/// Describes the consumer of a mirror or source: "feeds GLOBAL in analytics". It outlives a mirror that is
+/// promoted or a source that is removed, until it expires.
+fn feeds(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
+    let served = consumer.serves()?;
+    let topology = view.names.world().topology();
+    let is_used = view.flows.iter().any(|flow| {
+        flow.origin_cluster.map(|at| topology.jetstream_of(at))
+            == Some(topology.jetstream_of(consumer.cluster))
+            && *flow.source.name == **consumer.stream
+            && served.split(' ').any(|word| *word == **flow.stream)
+    });
+    Some(format!("{} {served}", if is_used { "feeds" } else { "once fed" }))
 }
 
 /// Returns the filter and the transforms of the mirror or source that a consumer serves, if it has any. The

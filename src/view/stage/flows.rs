@@ -45,7 +45,7 @@ pub(super) fn draw(
     let mut bundles: BTreeMap<(End, End), Vec<&Flow<'_>>> = BTreeMap::new();
     let mut pairs: cluster_flows::Pairs<'_> = BTreeMap::new();
     for flow in view.flows {
-        let Some(cluster) = flow.origin_cluster else { continue };
+        let Some(cluster) = flow.origin_place(view.names.world()) else { continue };
         let near = is_near(view.selected, flow);
         let from = end(cluster, &flow.source.name, near);
         let ends = (from, end(flow.cluster, flow.stream, near));
@@ -301,7 +301,9 @@ pub(super) fn together(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
         [flow] => flow.lag(),
         _ if worst.is_bad() && bad < all => {
             let word = worst.word();
-            vec![format!("{bad} of {all} {} {word}", has(bad)), word.to_owned()]
+            let origins = flows.iter().filter(|flow| flow.state == worst).map(|flow| flow.origin());
+            let named = format!("{word}: {}", origins.collect::<Vec<_>>().join(", "));
+            vec![named, format!("{bad} of {all} {} {word}", has(bad)), word.to_owned()]
         }
         _ => {
             let behind = flows.iter().map(|flow| flow.behind()).sum();

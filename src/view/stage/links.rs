@@ -14,7 +14,7 @@ use crate::view::model::{
     AppPill, LinkKind, LinkLine, LinkState, Pill, Point, Rect, ServerHex, UpState,
 };
 
-use crate::world::World;
+use crate::world::{self, World};
 
 use super::{StageContext, link_bundles};
 
@@ -246,7 +246,12 @@ pub(super) fn with_label(
             spec.filter(|_| unusual).map(|spec| link_properties(&spec))
         }
     });
-    line.pill = text.and_then(|text| pill(view, placer, &line, &text));
+    // Beside gateways, the other kind of link between clusters is named too, if there is room.
+    let mut links = view.names.world().topology().links.iter();
+    let is_named =
+        line.kind == LinkKind::Leaf && links.any(|link| link.kind == world::LinkKind::Gateway);
+    let named = text.as_ref().filter(|_| is_named).map(|text| format!("leaf {text}"));
+    line.pill = named.into_iter().chain(text).find_map(|text| pill(view, placer, &line, &text));
     line.a11y = a11y::link(view.names, &line, spec);
     line
 }

@@ -131,7 +131,7 @@ impl Count {
                 moment: |message| message.redelivered,
             },
             Self::ProcessedTwice => Row {
-                label: "Processed twice",
+                label: "Processed twice (one consumer)",
                 meaning: "The workers of one consumer finished the message twice: they sent two acks.",
                 moment: TrackedMessage::second_ack,
             },

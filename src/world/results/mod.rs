@@ -207,6 +207,18 @@ impl World {
         all.find(|outage| *outage.stream == *stream).map_or(Span::ZERO, |outage| outage.length())
     }
 
+    /// Returns whether workers have finished a message at this time that they had finished with their old
+    /// consumer. Costs nothing unless some message is repeated.
+    pub fn is_repeated_at(&self, at: Time, stream: &str, seq: u64) -> bool {
+        let Some(Record { messages, .. }) = self.record.as_deref() else { return false };
+        let is_it = |place: &Placement| *place.stream.1 == *stream && place.id.0 == seq;
+        messages.total(Count::Repeated) > 0
+            && messages.newest_first().any(|message| {
+                message.placements.iter().any(is_it)
+                    && message.repeated_ack().is_some_and(|moment| moment.at == at)
+            })
+    }
+
     /// Returns the messages that are stored twice. Costs next to nothing.
     pub fn duplicates(&self) -> Vec<Duplicate> {
         let Some(record) = &self.record else { return Vec::new() };

@@ -4,7 +4,8 @@
 //! The real server's answers to these steps are recorded in `domain-fail-over-and-back`.
 
 use crate::console::{domain, replicas_for, shares_jetstream};
-use crate::nats::api::{StreamSource, to_json_text};
+use crate::nats::api::StreamSource;
+use crate::view::actions::arguments::typed_json;
 use crate::view::base::format::count;
 use crate::view::query::fence::is_fenced;
 use crate::view::query::promotion::{Origin, Promoted};
@@ -145,7 +146,7 @@ fn sources<'a>(pair: &Promoted<'a>) -> &'a [StreamSource] {
 
 /// Returns sources as the value of a form's field.
 fn lines<'a>(sources: impl Iterator<Item = &'a StreamSource>) -> String {
-    sources.map(to_json_text).collect::<Vec<_>>().join("\n")
+    sources.map(typed_json).collect::<Vec<_>>().join("\n")
 }
 
 /// Returns the step that sources the old origin from the first sequence that the mirror lacked.

@@ -1,8 +1,9 @@
 //! Promoting a mirror, and fencing the stream whose place it takes.
 
 use crate::console::shares_jetstream;
-use crate::nats::api::{StreamConfig, StreamSource, to_json_text};
+use crate::nats::api::{StreamConfig, StreamSource};
 use crate::nats::subject::tokens;
+use crate::view::actions::arguments::typed_json;
 use crate::view::base::format::count;
 use crate::view::query::fence::{FENCED, is_fenced, subjects};
 use crate::view::query::promotion::{origin_of, wanted_after};
@@ -128,7 +129,7 @@ pub(super) fn fence(world: &World, stream: &StreamView<'_>) -> Step {
         Some(config) => {
             let mut config = StreamConfig { subjects: fenced, ..StreamConfig::clone(config) };
             config.metadata.retain(|name, _| !name.starts_with("_nats."));
-            Step::on(stream, label, FENCE_OFFLINE).with("config", to_json_text(&config)).says(format!(
+            Step::on(stream, label, FENCE_OFFLINE).with("config", typed_json(&config)).says(format!(
                 "{note} It is offline, so the request gets no answer. It takes effect all the same if the \
                  servers have a meta leader."
             ))

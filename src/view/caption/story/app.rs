@@ -3,7 +3,7 @@
 use crate::client::behaviour::Job;
 use crate::client::{Answer, Behaviour, Call, Delivery, KvAppEvent, Note, Task, kv, object};
 use crate::console::TRACES;
-use crate::kernel::{CloseReason, EventKind, Span};
+use crate::kernel::{CloseReason, EventKind, ProcId, Span};
 use crate::nats::Message;
 use crate::view::events::routine::is_retry;
 use crate::world::{self, Role};
@@ -50,22 +50,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::Disconnected { server, .. } if is_app(cx) => {
             warning(43, "disconnected|{} loses its connection to {}", &[me, Word::Who(*server)])
         }
-        Note::Connected { server } if is_app(cx) => {
-            let last = cx.earlier(|event| {
-                event.place == by && matches!(event.kind, EventKind::Note(world::Note::Client(_)))
-            });
-            let EventKind::Note(world::Note::Client(Note::Disconnected { .. })) = &last?.kind
-            else {
-                return None;
-            };
-            let (world, words) = (cx.names().world(), [me, Word::Who(*server)]);
-            match world.home_of(*server) == world.home_of(by) {
-                true => template(44, "connected|{} is connected to {} now", &words),
-                false => {
-                    template(80, "falls back|{} is connected to {} now, in another region", &words)
-                }
-            }
-        }
+        Note::Connected { server } if is_app(cx) => reconnects(cx, *server),
         Note::KvAppEvent { event, text } => turns(cx, *event, text),
         Note::WorkStarted { task, .. } => {
             let words = [me, Word::Task(task), Word::Number(task.deliveries)];
@@ -143,21 +128,70 @@ fn works<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<Templa
         Answer::Term { .. } => {
             warning(82, "term|{} answers {} with term: do not deliver this again", &words)
         }
-        _ => {
-            let is_done = earlier(cx, |note| match note {
-                Note::WorkEnded { task: other, answer: Answer::Ack } => {
-                    (other.seq, &other.stream, &other.consumer)
-                        == (task.seq, &task.stream, &task.consumer)
-                }
-                _ => false,
-            });
-            match is_done {
-                true => {
-                    warning(92, "done twice|{} finishes {} as well, so it is done twice", &words)
-                }
-                false => template(76, "done|{} finishes {} and sends the ack", &words),
-            }
+        _ if cx.names().world().is_repeated_at(cx.event.at, &task.stream, task.seq) => {
+            let text =
+                "repeated|{} finishes {}. That was done before the failover, so it is repeated";
+            warning(92, text, &words)
         }
+        _ if is_done(cx, task) => {
+            warning(92, "done twice|{} finishes {} as well, so it is done twice", &words)
+        }
+        _ => template(76, "done|{} finishes {} and sends the ack", &words),
+    }
+}
+
+/// Returns whether a worker has finished this task before. Another JetStream may have the same names and
+/// numbers for other messages.
+fn is_done(cx: &Context<'_>, task: &Task) -> bool {
+    // The worker may have moved since, so the receiver of its ack tells where it was.
+    let jetstream = |ended: &world::Event| {
+        let next = cx.names().trace().since(ended.id).nth(1);
+        cx.names().world().jetstream_of(match next.map(|next| &next.kind) {
+            Some(EventKind::Sent { to, .. }) => *to,
+            _ => ended.place,
+        })
+    };
+    let found = cx.earlier(|event| match &event.kind {
+        EventKind::Note(world::Note::Client(Note::WorkEnded {
+            task: other,
+            answer: Answer::Ack,
+        })) => {
+            (other.seq, &other.stream, &other.consumer) == (task.seq, &task.stream, &task.consumer)
+                && jetstream(event) == cx.jetstream()
+        }
+        _ => false,
+    });
+    found.is_some()
+}
+
+/// Returns the story of an application that has a connection again.
+fn reconnects<'a>(cx: &Context<'a>, server: ProcId) -> Option<Template<'a>> {
+    let by = cx.event.place;
+    let last = |is: fn(&Note) -> bool| {
+        let found = cx.earlier(|event| match &event.kind {
+            EventKind::Note(world::Note::Client(note)) => event.place == by && is(note),
+            _ => false,
+        });
+        found.map(|event| event.id)
+    };
+    let lost = last(|note| matches!(note, Note::Disconnected { .. }))?;
+    let published = last(
+        |note| matches!(note, Note::OpStarted { call, .. } if matches!(**call, Call::JsPublish { .. })),
+    );
+    let has_waited = published > Some(lost);
+    if !has_waited && last(|_| true) != Some(lost) {
+        return None;
+    }
+    let (world, words) = (cx.names().world(), [Word::Me, Word::Who(server)]);
+    match (world.home_of(server) == world.home_of(by), has_waited) {
+        (false, _) => {
+            template(80, "falls back|{} is connected to {} now, in another region", &words)
+        }
+        // It weighs as much as the warning that it ends.
+        (true, true) => {
+            template(86, "connected|{} is connected to {} now, and can publish", &words)
+        }
+        (true, false) => template(44, "connected|{} is connected to {} now", &words),
     }
 }
 

@@ -147,10 +147,15 @@ pub(super) fn sourcing<'a>(
         SourcingNote::Accepted { seq } => {
             let (before, now) = subjects(cx)?;
             let words = [name, Word::The(now), Word::Number(*seq), from, Word::Code(now)];
-            match kind == Kind::Source && before != now {
-                true => template(75, "copied|{} copies {}: message {} of {}, as {}", &words),
-                false => template(75, "copied|{} copies {}: message {} of {}", &words),
-            }
+            // An origin in another domain has that in its name, so only gateways lead to one that is found.
+            let is_afar = cx.view(origin).is_some_and(|view| view.cluster != cx.cluster());
+            let text = match (kind == Kind::Source && before != now, is_afar) {
+                (true, true) => "copied|{} copies {} across the gateway: message {} of {}, as {}",
+                (false, true) => "copied|{} copies {} across the gateway: message {} of {}",
+                (true, false) => "copied|{} copies {}: message {} of {}, as {}",
+                (false, false) => "copied|{} copies {}: message {} of {}",
+            };
+            template(75, text, &words)
         }
         SourcingNote::Duplicate { seq } => {
             let text = "duplicate|{} has message {} of {} already, so it is not stored again";

@@ -241,3 +241,21 @@ fn the_reason_is_the_true_one() {
     let votes: Vec<String> = said.filter(|said| said.ends_with("asks for votes.")).collect();
     assert!(votes.last().unwrap().starts_with("ORDERS needs a new leader"), "{votes:?}");
 }
+
+#[test]
+fn after_a_failover_only_the_same_message_is_repeated() {
+    let told = told(&lesson(21));
+    let (_, told) = told.iter().find(|(title, _)| title == "The worker follows").unwrap();
+    let finished = told.iter().filter(|(_, story)| story.caption.text().contains(" finishes "));
+    let labels: Vec<&str> = finished.map(|(_, story)| &*story.label).collect();
+    assert_eq!(labels, ["repeated", "repeated", "repeated", "done"]);
+}
+
+#[test]
+fn a_publisher_that_had_to_wait_is_told_to_be_connected_again() {
+    let text = fs::read_to_string(lesson(23)).unwrap();
+    let (text, _) = text.split_once("## Back, and current").unwrap();
+    let lesson = Arc::new(Lesson::parse("23.md", text).unwrap());
+    let last = pacing(&lesson).unwrap().waits.pop().unwrap();
+    assert_eq!(last.told.last().unwrap(), "checkout is connected to n2 now, and can publish.");
+}

@@ -102,6 +102,8 @@ pub(crate) struct Playback {
     /// The jump that waits for a forgotten stretch.
     jump: Option<Box<Jump>>,
     undo: Vec<UndoEntry>,
+    /// The position to which the last undo has led, and a sentence about the input that it took back.
+    undone: Option<(u64, String)>,
 }
 
 impl Playback {
@@ -130,6 +132,7 @@ impl Playback {
             recording: None,
             jump: None,
             undo: Vec::new(),
+            undone: None,
         }
     }
 

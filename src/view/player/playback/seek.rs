@@ -1,6 +1,7 @@
 //! Jumps of the cursor: to hops, positions and times, to other branches, and back by undo.
 
 use crate::kernel::{BranchId, EventId, LoggedInput, Span, Time};
+use crate::view::caption::describe_input;
 use crate::view::player::highlights::Cursor;
 use crate::view::player::lesson_runner::ActiveLesson;
 use crate::view::player::scale::Scale;
@@ -157,6 +158,9 @@ impl Playback {
             self.lesson.restore(lesson);
         }
         let UndoEntry { branch, cursor, .. } = entry;
+        self.undone = self
+            .input_after(branch, cursor)
+            .map(|input| (cursor.position, format!("Undone: {}.", describe_input(input))));
         if !self.jumps_later(branch, Destination::Position(cursor.position), Some(cursor.at)) {
             self.timeline.switch_at(branch, cursor.position);
             self.seek(cursor.position);
@@ -164,7 +168,17 @@ impl Playback {
         }
     }
 
+    /// Returns the input with which the current branch goes on from a moment; none if it does not pass there.
+    fn input_after(&self, branch: BranchId, cursor: Cursor) -> Option<&Input> {
+        let current = self.timeline.history().branches().get(self.timeline.branch().0)?;
+        let passes =
+            branch == self.timeline.branch() || current.parent == Some((branch, cursor.position));
+        let next = self.timeline.inputs().iter().find(|logged| logged.position == cursor.position);
+        next.filter(|_| passes).map(|logged| &logged.input)
+    }
+
     pub(crate) fn clear_undo(&mut self) {
+        self.undone = None;
         self.undo.clear();
     }
 
@@ -184,6 +198,7 @@ impl Playback {
         cursor: Cursor,
         lesson: Option<ActiveLesson>,
     ) {
+        self.undone = None;
         self.undo.push(UndoEntry { branch, cursor, lesson });
         if self.undo.len() > UNDO_DEPTH {
             self.undo.remove(0);

@@ -72,6 +72,8 @@ impl Playback {
         let is_task = matches!(self.lesson.wait_reason(timeline), Some(WaitReason::Goal(_)));
         let outlook = if timeline.is_on_talk() {
             timeline.moments().after(here).is_empty().then(|| END_OF_TALK.to_owned())
+        } else if let Some((_, undone)) = self.undone.as_ref().filter(|(at, _)| *at == here) {
+            Some(undone.clone())
         } else if self.current_moment().is_some() && (is_task || !self.is_in_lesson()) {
             describe(timeline.world())
         } else {

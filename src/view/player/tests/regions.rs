@@ -9,6 +9,7 @@ use crate::world::scenes::two_regions;
 use crate::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
 
 mod fail_back;
+mod gateways;
 
 const US: usize = 0;
 const EU: usize = 1;

@@ -1,0 +1,60 @@
+//! What forms, captions and the stage say in a super-cluster.
+
+use super::*;
+
+fn outlook(user: &mut User) -> String {
+    user.0.view_model().playback.outlook.unwrap_or_default()
+}
+
+#[test]
+fn a_source_needs_only_a_name_crosses_the_gateway_and_takes_no_detour() {
+    let mut user = User::with_gateways();
+    let form = user.opens(&stream(US, "ORDERS"), "Use as source", &[(REGION, "eu-west")]);
+    says(&form.line(), "--source ORDERS --cluster");
+    let (_, told) = user.enters(&form.line());
+    says(&format!("{told:?}"), "across the gateway: message 1 of ORDERS");
+
+    user.enters("fault cut us-east eu-west");
+    user.waits(30);
+    let why = "ALL cannot reach us-east until you heal the gateway: messages never detour";
+    says(&outlook(&mut user), why);
+    assert!(!outlook(&mut user).contains("Press Play"));
+
+    user.0.dispatch(PlayerCommand::Undo);
+    user.0.finish_pending_work();
+    let undone = outlook(&mut user);
+    assert!(undone.starts_with("Undone: ") && undone.contains("cut"), "{undone}");
+}
+
+#[test]
+fn a_missing_origin_is_named_and_has_no_line() {
+    let mut user = User::with_gateways();
+    user.enters("cli-eu-west> nats stream add ALL --source ORDERS --source AIR --defaults");
+    user.waits(2);
+    let stage = user.0.view_model().stage;
+    let [line] = &stage.flows[..] else { panic!("{:?}", stage.flows) };
+    assert!(line.flows == 1 && !line.state.is_bad(), "{line:?}");
+    says(&format!("{:?}", stage.tapes), "no origin: AIR");
+}
+
+#[test]
+fn forms_fit_a_super_cluster_and_a_leaf_beside_it() {
+    let mut user = User::with_gateways();
+    let (first, orders) = (Entity::Cluster(US), stream(US, "ORDERS"));
+    says(&user.opens(&first, "Add region", &[]).line(), "--link gateway");
+    says(user.opens(&orders, "Move to region…", &[]).fields[0].flag.help, "moves");
+
+    user.does(&first, "Add region", &[("Servers", "1"), ("Link", "leaf")]);
+    user.waits(10);
+    says(&format!("{:?}", user.0.view_model().stage.links), "leaf 40 ms");
+
+    // The leaf has the same subjects, so the copies must be told apart.
+    user.enters("cli-us-west> nats stream add WEST --subjects 'events.>' --defaults");
+    user.does(&orders, "Use as source", &[(REGION, "eu-west")]);
+    user.does(&stream(3, "WEST"), "Edit", &[("Subjects", "orders.>")]);
+    says(&user.opens(&orders, "Use as source", &[(REGION, "ap-south")]).line(), "us-east.>");
+    user.does(&stream(3, "WEST"), "Use as source", &[]);
+    user.does(&first, "Create stream", &[("Stream", "LOGS")]);
+    // The line repeats the sources that the aggregate has.
+    says(&user.opens(&stream(US, "LOGS"), "Use as source", &[]).line(), "us-west.>");
+}
