@@ -30,9 +30,9 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     pub(super) fn campaign(&mut self, now: Time, out: &mut Vec<Output<E, S>>) {
-        if self.is_last_member() {
-            // It wins at once, and its first entry puts the change into the log.
-            self.adopt_peers(&[self.id], out);
+        if let Some(peers) = self.after_eviction() {
+            // If it wins, its first entry puts the change into the log.
+            self.adopt_peers(&peers, out);
         }
         if matches!(self.volatile.state, State::Candidate { .. }) {
             self.report_quorum_lost(now, out);

@@ -10,9 +10,9 @@
 //! sends them everything, but they do not count and do not campaign. So a new server first catches up and
 //! then becomes a member.
 //!
-//! There is one change that no majority agrees to. If an operator has *removed* all other members, the last
-//! one goes on alone when it next campaigns, as on nats-server. In a group of two it has every committed
-//! entry; in a larger one, the operator accepts that it may not.
+//! There is one change that no majority agrees to. A member that campaigns *evicts* those that an operator
+//! has removed, if the others that stay are no majority without it, as on nats-server. If half of the group
+//! or more was removed, the operator accepts that committed entries may be lost.
 
 use std::sync::Arc;
 
@@ -21,6 +21,7 @@ use crate::kernel::Time;
 use super::lifecycle::{in_order, others};
 use super::member::{Raft, State};
 use super::message::LogEntry;
+use super::progress::quorum;
 use super::{Entry, Output, PeerId, Progress};
 
 impl<E: Clone, S: Clone> Raft<E, S> {
@@ -40,19 +41,23 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         }
     }
 
-    /// Sets the servers that an operator has removed from the group. A candidate that waits only for their
-    /// votes leads at once.
+    /// Sets the servers that an operator has removed from the group. A candidate that can evict them
+    /// campaigns again at once.
     pub fn set_removed(&mut self, now: Time, removed: Vec<PeerId>, out: &mut Vec<Output<E, S>>) {
         self.disk.removed = in_order(removed);
-        if matches!(self.volatile.state, State::Candidate { .. }) && self.is_last_member() {
+        if matches!(self.volatile.state, State::Candidate { .. }) && self.after_eviction().is_some()
+        {
             self.campaign(now, out);
         }
     }
 
-    /// Returns whether there are other members, and an operator has removed them all.
-    pub(super) fn is_last_member(&self) -> bool {
-        let stay = self.disk.peers.iter().filter(|peer| !self.disk.removed.contains(peer));
-        !self.is_alone() && stay.eq([&self.id])
+    /// Returns the members that stay, if this one may evict the others.
+    pub(super) fn after_eviction(&self) -> Option<Vec<PeerId>> {
+        let members = &self.disk.peers;
+        let stay: Vec<PeerId> =
+            members.iter().filter(|peer| !self.disk.removed.contains(peer)).copied().collect();
+        let is_needed = stay.contains(&self.id) && stay.len() <= quorum(members.len());
+        (is_needed && stay.len() < members.len()).then_some(stay)
     }
 
     /// Tells contacts that were never heard from where the log ends: they may have started by now.
