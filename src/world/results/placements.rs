@@ -28,9 +28,9 @@ impl Placements {
         self.streams.get(stream)?.get(&id).copied()
     }
 
-    /// Returns the message that a stream stored last under a sequence.
-    fn latest(&self, stream: &StreamKey, seq: u64) -> Option<(StoredId, MessageId)> {
-        let (id, message) = self.streams.get(stream)?.iter_back_from(&(seq, Time::MAX)).next()?;
+    /// Returns the message that a stream stored last under a sequence, up to a time.
+    fn latest(&self, stream: &StreamKey, seq: u64, until: Time) -> Option<(StoredId, MessageId)> {
+        let (id, message) = self.streams.get(stream)?.iter_back_from(&(seq, until)).next()?;
         (id.0 == seq).then_some((*id, *message))
     }
 
@@ -47,7 +47,8 @@ impl Placements {
 
     /// Returns whether the stream has used the sequence again, for another message.
     pub(super) fn is_replaced(&self, placement: &Placement) -> bool {
-        self.latest(&placement.stream, placement.id.0).is_some_and(|(id, _)| id != placement.id)
+        let latest = self.latest(&placement.stream, placement.id.0, Time::MAX);
+        latest.is_some_and(|(id, _)| id != placement.id)
     }
 
     /// Returns the message that a mirror or source has copied, if this is such a copy.
@@ -65,7 +66,11 @@ impl Placements {
         }
         let (id, position) = position_of(message.header("Nats-Stream-Source")?)?;
         let source = config.sources.iter().find(|source| source_id(source) == id)?;
-        Some(self.latest(&origin(source)?, position.seq)?.1)
+        // Until the copy is committed, the origin may lose the message and reuse its sequence.
+        // No time fits if the origin's clock is ahead.
+        let origin = origin(source)?;
+        let until = |until| self.latest(&origin, position.seq, until);
+        Some(until(*at).or_else(|| until(Time::MAX))?.1)
     }
 
     /// Records that a message was stored.
