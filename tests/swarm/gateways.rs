@@ -14,6 +14,13 @@ use crate::storm::Storm;
 /// The number of seeds that the test command runs.
 const SEEDS: u64 = 20;
 
+/// The seeds at which the recount was once wrong. 1139: a publish is sent twice. 2486: a retry is never sent.
+const FOUND: &[u64] = &[1139, 2486];
+
+/// The seeds with unrestrained faults that once found a defect.
+/// 1989: the results took a copy for one of a later message with the same sequence.
+const UNRESTRAINED_FOUND: &[u64] = &[1989];
+
 /// The domain of the super-cluster.
 const DOMAIN: &str = "super";
 
@@ -77,7 +84,7 @@ fn move_stream(storm: &mut Storm) {
 
 #[test]
 fn every_world_with_gateways_survives_its_faults() {
-    let seeds = seeds(0..SEEDS, &[]);
+    let seeds = seeds(0..SEEDS, FOUND);
     let begin = |seed| Storm::new(plan(seed));
     let counts = run_all(&seeds, begin, |storm| {
         let homes = |storm: &Storm| -> Vec<(usize, String)> {
@@ -101,7 +108,7 @@ fn every_world_with_gateways_survives_its_faults() {
 #[test]
 fn every_world_with_gateways_recovers_from_anything() {
     let begin = |seed| Storm::new(plan(seed));
-    run_all(&seeds(0..SEEDS / 2, &[]), begin, |storm| {
+    run_all(&seeds(0..SEEDS / 2, UNRESTRAINED_FOUND), begin, |storm| {
         storm.run_unrestrained()?;
         storm.cluster.world.run_idle(Span::secs(30));
         Ok(recount::check(&storm.cluster.world, true))

@@ -12,6 +12,10 @@ use crate::storm::Storm;
 /// The number of seeds that the test command runs.
 const SEEDS: u64 = 12;
 
+/// The seeds that once found a defect.
+/// 1253: of three members one was retired and one had lost its log, and the third was never elected.
+const FOUND: &[u64] = &[1253];
+
 /// The beginning of the names of new regions.
 const NEW: &str = "new";
 
@@ -117,7 +121,7 @@ fn every_world_that_grows_survives_its_faults() {
             ..Plan::random(seed)
         })
     };
-    let seeds = seeds(0..SEEDS, &[]);
+    let seeds = seeds(0..SEEDS, FOUND);
     let grown = run_all(&seeds, begin, |storm| {
         storm.run()?;
         let world = &storm.cluster.world;

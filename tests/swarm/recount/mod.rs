@@ -43,18 +43,30 @@ fn text(payload: &[u8]) -> String {
 
 fn told(world: &World) -> Told {
     let (mut told, mut calls) = (Told::default(), BTreeMap::new());
+    let (mut last_sent, mut last_retry) = (BTreeMap::new(), BTreeMap::new());
     for event in world.sim().trace().iter() {
         match &event.kind {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. }
                 if !message.subject.starts_with("$JS.") =>
             {
                 told.sent.insert(text(&message.payload), message.subject.to_string());
+                last_sent.insert(text(&message.payload), event.id);
+            }
+            EventKind::Note(Note::Client(client::Note::Retried { op, .. })) => {
+                last_retry.insert((event.place, *op), event.id);
             }
             EventKind::Note(Note::Client(client::Note::OpStarted { op, call })) => {
                 calls.insert((event.place, *op), call);
             }
             EventKind::Note(Note::Client(client::Note::OpEnded { op, outcome })) => {
-                told.answers.extend(answers(calls[&(event.place, *op)], outcome));
+                let key = (event.place, *op);
+                for (payload, answer) in answers(calls[&key], outcome) {
+                    // If a retry never leaves the client, the rejection before it is the last word.
+                    let is_unsent = last_retry.get(&key) > last_sent.get(&payload);
+                    let is_rejected = answer == Count::Unanswered && is_unsent;
+                    told.answers
+                        .insert(payload, if is_rejected { Count::Rejected } else { answer });
+                }
             }
             EventKind::Note(Note::Server(server::Note::StreamDeleted { stream, .. })) => {
                 told.deleted_streams.insert(stream.to_string());

@@ -42,8 +42,9 @@ pub(super) fn outages(
                     message.reply.clone().zip(stream_of(event.place, &message.subject, &deleted))
                 {
                     let (sent, ended) = (event.at, event.at + TIMEOUT);
+                    // A fault can send a frame twice, and each gets an answer.
                     tries.insert(
-                        (event.place, reply),
+                        (event.place, reply, event.id),
                         Try { stream, sent, ended, end: None, is_answered: false },
                     );
                 }
@@ -53,8 +54,9 @@ pub(super) fn outages(
             }
             EventKind::Arrived { sent, .. } => {
                 let Some(answer) = under_way.remove(sent) else { continue };
-                let waiting = tries.get_mut(&(event.place, answer.subject.clone()));
-                if let Some(one) = waiting.filter(|one| event.at < one.ended) {
+                let key = |sent| (event.place, answer.subject.clone(), sent);
+                let mut asked = tries.range_mut(key(EventId(0))..key(event.id)).map(|(_, one)| one);
+                if let Some(one) = asked.find(|one| event.at < one.ended) {
                     (one.ended, one.end) = (event.at, Some(event.id));
                     one.is_answered = answer.status().is_none();
                 }
@@ -63,7 +65,8 @@ pub(super) fn outages(
                 deleted.insert(stream.to_string());
             }
             EventKind::Crashed { .. } => {
-                for (_, one) in tries.iter_mut().filter(|((client, _), _)| *client == event.place) {
+                for (_, one) in tries.iter_mut().filter(|((client, ..), _)| *client == event.place)
+                {
                     if event.at < one.ended {
                         (one.ended, one.end) = (event.at, Some(event.id));
                     }
@@ -73,7 +76,7 @@ pub(super) fn outages(
         }
     }
     let waits = waits(world, &stream_of);
-    let sent = tries.iter().map(|((client, _), one)| (*client, one));
+    let sent = tries.iter().map(|((client, ..), one)| (*client, one));
     let waited = waits.iter().map(|(client, one)| (*client, one));
     let mut publishers: BTreeMap<(&str, &str), Vec<&Try>> = BTreeMap::new();
     for (client, one) in sent.chain(waited).filter(|(_, one)| one.ended <= world.now()) {
