@@ -136,7 +136,7 @@ fn run(task: Task) -> Result<()> {
 }
 
 fn swarm(sh: &Shell, seeds: u64, first: u64) -> Result<()> {
-    util::cargo(sh, "test")
+    cmd!(sh, "cargo test --locked --no-default-features --profile swarm")
         .args(["--quiet", "--test=swarm", "every_world", "--", "--nocapture"])
         .env("SWARM_SEEDS", seeds.to_string())
         .env("SWARM_FIRST", first.to_string())
