@@ -54,7 +54,7 @@ enum Task {
     },
     /// Run random worlds through random faults
     Swarm {
-        /// The number of worlds
+        /// The number of worlds of each kind
         #[arg(long, default_value_t = 50, value_parser = value_parser!(u64).range(1..))]
         seeds: u64,
         /// The seed of the first world
