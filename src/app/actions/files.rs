@@ -1,27 +1,23 @@
 //! The user's own files: dropped on the selected object store or chosen with a button, and downloaded again.
 //!
-//! They never leave the browser. A file is read and hashed in slices, so that the page stays responsive; in
-//! the store, all copies of its chunks share that one piece of memory.
+//! They never leave the browser. In the store, all copies of a file's chunks share one piece of memory.
 
 use std::sync::Arc;
 
-use bytes::Bytes;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use wasm_bindgen_futures::JsFuture;
 
-use crate::client::object::{Content, File, Hasher};
+use crate::client::object::{Content, File};
 use crate::client::{Call, OpId};
 use crate::kernel::ProcId;
 use crate::view::PlayerCommand;
-use crate::view::query::files::{FilePanel, get, put, too_large};
+use crate::view::query::files::{FilePanel, get, put};
 use crate::world::Input;
 
 use crate::app::browser::download::save;
+use crate::app::browser::read_file::read_file;
 use crate::app::state::handle::PlayerHandle;
 
-/// The number of bytes that are read and hashed at a time.
-const SLICE: u32 = 1 << 20;
 /// The largest file, in bytes, whose chunks are shown on their way; a larger one is stored as fast as
 /// possible.
 const WATCHED: u64 = 1 << 20;
@@ -250,16 +246,12 @@ impl FileState {
         // A dragged folder or text is no file.
         let Some(file) = list.get(0) else { return };
         let name = file.name();
-        let size = file.size();
         let more = list.length() > 1;
         self.note.set(more.then(|| format!("One file at a time: only {name} is uploaded.")));
-        if let Some(why) = too_large(&name, size as u64) {
-            return self.note.set(Some(why));
-        }
-        let (bucket, client, all) = (bucket.to_owned(), client.clone(), size as u32);
-        self.begin(format!("Reading {name}"), all.into());
+        let (bucket, client, what) = (bucket.to_owned(), client.clone(), format!("Reading {name}"));
+        self.begin(what.clone(), file.size() as u64);
         spawn_local(async move {
-            match self.read(&file, &name, all).await {
+            match read_file(&file, |done| self.report_progress(&what, done)).await {
                 Some(Ok(file)) => {
                     self.work.set(None);
                     self.store(Arc::new(file), &bucket, client);
@@ -286,40 +278,6 @@ impl FileState {
         }
         self.work.update(|work| work.iter_mut().for_each(|work| work.done = done));
         true
-    }
-
-    /// Reads the whole file. Returns none if the user cancels it.
-    async fn read(
-        self,
-        file: &web_sys::File,
-        name: &str,
-        all: u32,
-    ) -> Option<Result<File, String>> {
-        let unreadable = || Some(Err(format!("{name} cannot be read.")));
-        let mut bytes = vec![0; all as usize];
-        let mut hasher = Hasher::default();
-        let mut done = 0;
-        while done < all {
-            let end = all.min(done + SLICE);
-            let Ok(slice) = file.slice_with_i32_and_i32(done as i32, end as i32) else {
-                return unreadable();
-            };
-            let Ok(buffer) = JsFuture::from(slice.array_buffer()).await else {
-                return unreadable();
-            };
-            let part = &mut bytes[done as usize..end as usize];
-            let read = js_sys::Uint8Array::new(&buffer);
-            if read.length() as usize != part.len() {
-                return unreadable();
-            }
-            read.copy_to(part);
-            hasher.update(part);
-            done = end;
-            if !self.report_progress(&format!("Reading {name}"), done.into()) {
-                return None;
-            }
-        }
-        Some(Ok(File::new(name, Bytes::from(bytes), hasher.finish())))
     }
 
     fn store(self, file: Arc<File>, bucket: &str, (process, client): (ProcId, String)) {
