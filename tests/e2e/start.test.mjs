@@ -66,7 +66,7 @@ test("lessons and scenes are a key away, and the name leads back", async () => {
   const arrive = (address) => page.waitForURL(address).then(() => started(page));
   await page.locator(".card").nth(LESSONS.length).waitFor();
   assert.equal(await page.locator("#lessons .card").count(), LESSONS.length);
-  assert.equal(await page.locator("#scenes .card").count(), 8);
+  assert.equal(await page.locator("#scenes .card").count(), 10);
   const about = await page.locator("#lessons h3").allTextContents();
   assert.deepEqual(about.slice(0, 3), ["Streams and work queues", "Key-value buckets", "Object stores"]);
   await page.getByRole("link", { name: "Lessons", exact: true }).focus();

@@ -1,6 +1,7 @@
 //! Ready-made scenes: each has a topology, a title, and things to try.
 
 mod config_bucket;
+mod empty;
 mod object_store;
 mod one_order;
 mod super_cluster;
@@ -17,6 +18,7 @@ use crate::kernel::Span;
 use crate::nats::api::AckPolicy;
 
 pub use config_bucket::config_bucket;
+pub use empty::{empty, empty_regions};
 pub use object_store::object_store;
 pub use one_order::one_order;
 pub use super_cluster::super_cluster;
@@ -74,6 +76,8 @@ pub const ALL: &[Scene] = &[
     two_regions::SCENE,
     super_cluster::SCENE,
     whole_picture::SCENE,
+    empty::ONE_REGION,
+    empty::TWO_REGIONS,
 ];
 
 /// Returns the scene of this name.

@@ -28,17 +28,23 @@ pub(super) const SCENE: Scene = Scene {
     topology: two_regions,
 };
 
-const HUB: &str = "us-east";
+pub(super) const HUB: &str = "us-east";
 const LEAF: &str = "eu-west";
 
-/// Returns two clusters of three servers: the hub stores orders, its leaf mirrors and processes them.
-pub fn two_regions() -> Topology {
+/// Returns two clusters of three servers, each a domain, and the leaf links between them.
+pub(super) fn hub_and_leaf() -> Topology {
     let mut topology = Topology::single(HUB, &["n1", "n2", "n3"]);
     let near = Cluster { domain: Some(HUB.to_owned()), ..topology.clusters[0].clone() };
     let far = Cluster { name: LEAF.to_owned(), domain: Some(LEAF.to_owned()), ..near.clone() };
     topology.clusters = vec![near, far];
     let link = LinkSpec::latency(Span::millis(45));
     topology.links = vec![ClusterLink { link, ..ClusterLink::leaf(LEAF, HUB) }];
+    topology
+}
+
+/// Returns two clusters of three servers: the hub stores orders, its leaf mirrors and processes them.
+pub fn two_regions() -> Topology {
+    let mut topology = hub_and_leaf();
     let publishes = Some(("orders.new".to_owned(), "{\"id\":{{Count}}}".to_owned()));
     let reports = Worker {
         stream: "ORDERS_MIRROR".to_owned(),
