@@ -4,7 +4,7 @@
 // A worker serves one build, and checks each file against its hash. The next build's worker installs beside
 // it, completely or not at all, and takes over when the last page of this one has closed.
 
-import { clientsClaim } from "workbox-core";
+import { clientsClaim, copyResponse } from "workbox-core";
 import { PrecacheController, PrecacheRoute } from "workbox-precaching";
 import { registerRoute } from "workbox-routing";
 import { CacheFirst } from "workbox-strategies";
@@ -30,6 +30,8 @@ const ofThisBuild = {
   cacheKeyWillBeUsed: ({ request }) => keyOf(fileOf(request)),
   requestWillFetch: ({ request }) =>
     new Request(request.url, { integrity: fileOf(request).integrity, cache: "no-cache" }),
+  // Some hosts redirect frame.html to frame, and a frame refuses a response that was redirected.
+  fetchDidSucceed: ({ response }) => (response.redirected ? copyResponse(response) : response),
   // A picture in a tab of its own has nothing to be mixed with.
   handlerDidError: ({ request }) => (request.mode === "navigate" ? fetch(request) : undefined),
 };

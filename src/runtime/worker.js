@@ -72,3 +72,12 @@ export function serve(load, port) {
     queue = queue.then(async () => port.onmessage && port.postMessage(await handle(data).catch(fail)));
   };
 }
+
+/** Runs a language in the sandbox's worker, which gets its port from frame.js and says `{ started }` first. */
+export function serveInSandbox(load) {
+  self.onmessage = ({ ports: [port] }) => {
+    self.onmessage = null;
+    port.postMessage({ started: true });
+    serve(load, port);
+  };
+}

@@ -25,6 +25,9 @@ pub(crate) struct BenchArgs {
     /// Load the built page on slow 4G: bytes, and the times until it can be read and used
     #[arg(long)]
     loading: bool,
+    /// Start programs in the built page's sandbox: time and memory of each language
+    #[arg(long)]
+    programs: bool,
     /// Send the same traffic to the real nats-server, the bridge and the engine
     #[arg(long)]
     real: bool,
@@ -41,6 +44,8 @@ pub(crate) fn run(sh: &Shell, args: &BenchArgs) -> Result<()> {
         built_page(sh, "benches/page.mjs")
     } else if args.loading {
         built_page(sh, "benches/loading.mjs")
+    } else if args.programs {
+        built_page(sh, "benches/programs.mjs")
     } else if args.real {
         beside_real_server(sh)
     } else {

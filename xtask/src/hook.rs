@@ -7,6 +7,8 @@ use anyhow::{Context, Result, ensure};
 use xshell::{Shell, cmd};
 
 use crate::page::read_module;
+use crate::requirements::check_node;
+use crate::tools;
 use crate::util::{build_binary, files_ending_in};
 
 /// Runs the steps. Each builds on those before it.
@@ -18,6 +20,12 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     let is_release = sh.var("TRUNK_PROFILE")? == "release";
     write_pages(sh, folder, is_release)?;
     list_pages(sh, folder)?;
+    if let Err(error) = add_programs(sh, folder) {
+        if is_release {
+            return Err(error);
+        }
+        eprintln!("warning: the page cannot run programs: {error:#}");
+    }
     if is_release {
         let offline = cmd!(sh, "node xtask/offline.mjs {folder}").quiet();
         offline.run().context("the service worker needs Node, and `npm ci`")?;
@@ -66,6 +74,13 @@ fn list_pages(sh: &Shell, folder: &Path) -> Result<()> {
     let pages = files_ending_in(sh, folder, ".html")?;
     let names: Vec<&str> = pages.iter().filter_map(|page| page.file_stem()?.to_str()).collect();
     fill_in(sh, folder, "data-pages", &names.join(" "))
+}
+
+/// Adds the folder `programs`, with the editor and the runtimes. The rest of the page works without it.
+fn add_programs(sh: &Shell, folder: &Path) -> Result<()> {
+    check_node(sh)?;
+    tools::node_packages(sh)?;
+    Ok(cmd!(sh, "node xtask/programs.mjs {folder}").quiet().run()?)
 }
 
 /// Gives a value to an attribute that `Trunk.toml` has left empty in index.html.

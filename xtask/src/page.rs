@@ -26,7 +26,8 @@ pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
 
 /// Builds the page for publishing, and checks its module.
 pub(crate) fn build(sh: &Shell) -> Result<()> {
-    require(sh, &[Requirement::Node]).context("wasm-opt and Workbox come from npm")?;
+    require(sh, &[Requirement::Node])
+        .context("wasm-opt, Workbox and the runtimes come from npm")?;
     // Panic messages contain the paths of source files, which would tell visitors who built the page.
     let home = env::home_dir().context("there is no home folder")?;
     let cargo_home = env::var_os("CARGO_HOME").map_or_else(|| home.join(".cargo"), PathBuf::from);

@@ -141,7 +141,8 @@ fn is_ubuntu(sh: &Shell) -> bool {
     sh.read_file("/etc/os-release").is_ok_and(|release| release.contains("ubuntu"))
 }
 
-fn check_node(sh: &Shell) -> Result<()> {
+/// Fails unless Node and npm are there. Installs nothing.
+pub(crate) fn check_node(sh: &Shell) -> Result<()> {
     let check = "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)";
     probe(cmd!(sh, "node -e {check}"))
         .and(which::which("npm").ok().map(drop))

@@ -11,7 +11,7 @@ use crate::requirements;
 use crate::requirements::Requirement::{
     self, Browser, Firefox, Linters, MkDocs, Node, Python, WasmTarget,
 };
-use crate::util::{all, cargo, files_ending_in};
+use crate::util::{all, build_example, cargo, files_ending_in};
 use crate::{clients, conformance, page, samples, tools};
 
 /// The steps of a lane run one after the other, and the lanes in parallel: while one waits for a server or a
@@ -119,6 +119,13 @@ const STEPS: &[Step] = &[
         run: clients::node,
     },
     Step {
+        name: "programs",
+        about: "Python and JavaScript programs run against the engine, in virtual time",
+        lane: Lane::Engine,
+        requires: &[Python, Node],
+        run: programs,
+    },
+    Step {
         name: "conformance",
         about: "the recorded cases still hold for the real nats-server",
         lane: Lane::Servers,
@@ -189,6 +196,16 @@ fn native(sh: &Shell) -> Result<()> {
         optimised().args(["--test", "*", "--bin", "bridge", "--bin", "site", "--examples"]).run(),
         optimised().arg("--doc").run(),
     ])
+}
+
+/// Runs the runtimes under Node. The tests find the engine, `examples/program.rs`, in `$PROGRAM`.
+fn programs(sh: &Shell) -> Result<()> {
+    let engine = build_example(sh, "program")?;
+    let tests = files_ending_in(sh, Path::new("tests/programs"), ".test.mjs")?;
+    cmd!(sh, "node --test --test-reporter=spec --test-concurrency=1 {tests...}")
+        .env("PROGRAM", engine)
+        .run()?;
+    Ok(())
 }
 
 fn end_to_end(sh: &Shell) -> Result<()> {

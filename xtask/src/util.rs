@@ -28,8 +28,18 @@ pub(crate) fn cargo<'a>(sh: &'a Shell, subcommand: &str) -> Cmd<'a> {
 pub(crate) fn build_binary(sh: &Shell, name: &str, profile: &str) -> Result<PathBuf> {
     // With an example, the dependencies get the features of the tests; else the engine compiles twice.
     cargo(sh, "build").args(["--profile", profile, "--bin", name, "--example", "console"]).run()?;
-    let target = root().join(sh.var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()));
-    Ok(executable(&target.join(if profile == "bench" { "release" } else { "debug" }), name))
+    Ok(executable(&target(sh).join(if profile == "bench" { "release" } else { "debug" }), name))
+}
+
+/// Builds a program in `examples` as the tests are built, and returns its path.
+pub(crate) fn build_example(sh: &Shell, name: &str) -> Result<PathBuf> {
+    cargo(sh, "build").args(["--profile", "test", "--example", name]).run()?;
+    Ok(executable(&target(sh).join("debug").join("examples"), name))
+}
+
+/// Returns the folder in which Cargo builds.
+fn target(sh: &Shell) -> PathBuf {
+    root().join(sh.var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
 }
 
 /// Returns the files in a folder whose names end in `suffix`, sorted.

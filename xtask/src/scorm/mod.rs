@@ -57,7 +57,8 @@ impl Sco {
             let text = fs::read_to_string(argument)
                 .with_context(|| format!("{argument} cannot be read"))?;
             let (title, page) = (title_of(argument, &text)?, EMBED_PAGE.to_owned());
-            return Ok(Self { title, files: copy(site, [&page])?, page, markdown: Some(text) });
+            let files = copy(site, runtime_files(site, &text)?.iter().chain([&page]))?;
+            return Ok(Self { title, files, page, markdown: Some(text) });
         }
         let (page, source) = (format!("lesson-{argument}.html"), format!("lessons/{argument}.md"));
         if !site.join(&page).is_file() {
@@ -69,8 +70,9 @@ impl Sco {
             let names = names.join("\n  ");
             bail!("there is no lesson {argument:?}. Name a file *.md, or one of these:\n  {names}");
         }
-        let title = title_of(&source, &fs::read_to_string(site.join(&source))?)?;
-        Ok(Self { title, files: copy(site, [&page, &source])?, page, markdown: None })
+        let text = fs::read_to_string(site.join(&source))?;
+        let files = copy(site, runtime_files(site, &text)?.iter().chain([&page, &source]))?;
+        Ok(Self { title: title_of(&source, &text)?, files, page, markdown: None })
     }
 
     fn launch_page(&self) -> String {
@@ -145,6 +147,30 @@ fn shared_files(site: &Path) -> Result<Files> {
     Ok(files)
 }
 
+/// Returns the files of the site's folder `programs` if a lesson has a `program` block, and otherwise none.
+fn runtime_files(site: &Path, lesson: &str) -> Result<Vec<String>> {
+    let mut fences = lesson.lines().filter_map(|line| line.trim_start().strip_prefix("```"));
+    if !fences.any(|info| info.trim_start_matches('`').split_whitespace().next() == Some("program"))
+    {
+        return Ok(Vec::new());
+    }
+    paths_below(site, "programs").context("a lesson has a program, but the site has no runtimes")
+}
+
+/// Returns the paths of all files below a folder of the site.
+fn paths_below(site: &Path, folder: &str) -> Result<Vec<String>> {
+    let mut paths = Vec::new();
+    for name in file_names(&site.join(folder))? {
+        let path = format!("{folder}/{name}");
+        if site.join(&path).is_dir() {
+            paths.extend(paths_below(site, &path)?);
+        } else {
+            paths.push(path);
+        }
+    }
+    Ok(paths)
+}
+
 /// Reads files of the site, for the package's folder `site`.
 fn copy<'a>(site: &Path, names: impl IntoIterator<Item = &'a String>) -> Result<Files> {
     let read = |name: &String| {
@@ -186,7 +212,9 @@ mod tests {
             ("lesson-2-two.html", page),
             ("lesson-10-ten.html", page),
             ("lessons/2-two.md", "---\ntitle: Q&A <two>\n---\n"),
-            ("lessons/10-ten.md", "---\ntitle: Ten\n---\n"),
+            ("lessons/10-ten.md", "---\ntitle: Ten\n---\n```program python\n```\n"),
+            ("programs/sandbox.js", ""),
+            ("programs/python/worker.js", ""),
             ("lessons/index.json", "[]"),
             ("own.md", "---\r\ntitle: Mine\r\n---\r\n\"><script>"),
             ("boot-1.js", ""),
@@ -216,6 +244,14 @@ mod tests {
             assert!(manifest.contains(&format!("<file href=\"{path}\"/>")), "{path}");
         }
         assert_eq!(manifest.matches("<title>Q&amp;A &lt;two&gt;</title>").count(), 2);
+    }
+
+    #[test]
+    fn a_lesson_with_a_program_brings_the_runtimes() {
+        let files = package(site().path(), &["10-ten".to_owned()], None).unwrap();
+        let runtimes: Vec<_> =
+            files.keys().filter_map(|path| path.strip_prefix("site/programs/")).collect();
+        assert_eq!(runtimes, ["python/worker.js", "sandbox.js"]);
     }
 
     #[test]

@@ -1,0 +1,50 @@
+// The official client libraries, unmodified, under the names by which programs import them.
+
+import * as jetstream from "@nats-io/jetstream";
+import * as kv from "@nats-io/kv";
+import * as core from "@nats-io/nats-core";
+import * as obj from "@nats-io/obj";
+import * as older from "nats.ws";
+
+const DEFAULT_PORT = 4222;
+
+/** Returns a `connect` that takes the addresses of a TCP client, for one that opens WebSockets. */
+function likeTcp(connect) {
+  function address(server) {
+    const url = new URL(`nats://${server.split("://").at(-1)}`);
+    return `ws://${url.hostname}:${url.port || DEFAULT_PORT}`;
+  }
+
+  return async (options = {}) => {
+    // The simulated cluster has no TLS, and the older client also took an address in place of the options.
+    const { servers, port, tls: _tls, ...rest } = typeof options === "string" ? { servers: options } : options;
+    const all = [servers ?? `127.0.0.1:${port ?? DEFAULT_PORT}`].flat();
+    return connect({ ...rest, servers: all.map(address) });
+  };
+}
+
+const transport = { ...core, connect: likeTcp(core.wsconnect) };
+/** Version 2 of the client, which most tutorials use. `nats` and `nats.ws` differ only in their transport. */
+const version2 = { ...older, connect: likeTcp(older.connect) };
+
+/** The packages by their names. */
+export const CLIENTS = {
+  "@nats-io/transport-node": transport,
+  "@nats-io/transport-deno": transport,
+  "@nats-io/nats-core": { ...core },
+  "@nats-io/jetstream": { ...jetstream },
+  "@nats-io/kv": { ...kv },
+  "@nats-io/obj": { ...obj },
+  nats: version2,
+  "nats.ws": version2,
+};
+
+/** The names that a fragment need not import. Those of the current client win. */
+export const USUAL_IMPORTS = { ...version2, ...transport, ...jetstream, ...kv, ...obj };
+
+/** Makes `nc`, `js` or `jsm` for a fragment. A connection of the older client has methods for the last two. */
+export const PROVIDERS = {
+  nc: (isOlder) => (isOlder ? version2 : transport).connect(),
+  js: (nc) => nc.jetstream?.() ?? jetstream.jetstream(nc),
+  jsm: (nc) => nc.jetstreamManager?.({ checkAPI: false }) ?? jetstream.jetstreamManager(nc, { checkAPI: false }),
+};

@@ -1,0 +1,141 @@
+// JavaScript's event loop on virtual time: timers, and the moment at which a program has nothing left to do.
+
+/** A timer, with the methods that it has in Node. */
+class Timeout {
+  #id;
+
+  constructor(id) {
+    this.#id = id;
+  }
+
+  ref() {
+    return this;
+  }
+
+  unref() {
+    return this;
+  }
+
+  [Symbol.toPrimitive]() {
+    return this.#id;
+  }
+}
+
+/** Calls `listener(reason, promise)` for each rejection that nothing handles, in a browser or under Node. */
+function onUnhandledRejection(listener) {
+  globalThis.process?.on("unhandledRejection", listener);
+  globalThis.addEventListener?.("unhandledrejection", (event) => {
+    event.preventDefault();
+    listener(event.reason, event.promise);
+  });
+}
+
+/** The event loop. There can be only one, because it replaces the global timers. */
+export class Loop {
+  #host;
+  #onUncaught;
+  /** The timers in the order in which they fire: `{ id, at, period, callback }`, with times in ns. */
+  #timers = [];
+  #lastId = 0;
+  #channel = new MessageChannel();
+  /** The errors that nothing has caught, and that are not reported yet. */
+  #uncaught = [];
+  /** Our own rejected promises, each with the function that waits for its report. */
+  #markers = new Map();
+
+  /** `onUncaught(error)` hears of each error that the program has not caught. */
+  constructor(host, onUncaught) {
+    this.#host = host;
+    this.#onUncaught = onUncaught;
+    onUnhandledRejection((reason, promise) => {
+      if (!this.#markers.has(promise)) return this.#uncaught.push(reason);
+      this.#markers.get(promise)();
+      this.#markers.delete(promise);
+    });
+
+    const { queueMicrotask } = globalThis;
+    const cancel = (timer) => this.#cancel(Number(timer));
+    Object.assign(globalThis, {
+      setTimeout: (callback, delay, ...values) => this.#start(callback, delay, values, false),
+      setInterval: (callback, delay, ...values) => this.#start(callback, delay, values, true),
+      setImmediate: (callback, ...values) => this.#start(callback, 0, values, false),
+      clearTimeout: cancel,
+      clearInterval: cancel,
+      clearImmediate: cancel,
+      queueMicrotask: (callback) => queueMicrotask(() => this.#call(callback)),
+    });
+    AbortSignal.timeout = (delay) => {
+      const controller = new AbortController();
+      const reason = new DOMException("The operation was aborted due to timeout", "TimeoutError");
+      setTimeout(() => controller.abort(reason), delay);
+      return controller.signal;
+    };
+  }
+
+  /** The time of the next timer, or null. */
+  get until() {
+    return this.#timers[0]?.at ?? null;
+  }
+
+  /** Calls a function as a task, and resolves when everything that follows from it at once is done. */
+  async run(task) {
+    this.#call(task);
+    await this.#settle();
+    if (this.#uncaught.length > 0) await this.run(() => this.#onUncaught(this.#uncaught.shift()));
+  }
+
+  /** Runs the timers that are due. */
+  async runTimers() {
+    // Reading the clock can move it, which must not keep the turn from ending.
+    const now = this.#host.now();
+    while (this.#timers[0]?.at <= now) {
+      const timer = this.#timers.shift();
+      if (timer.period) this.#schedule(timer, timer.period);
+      await this.run(timer.callback);
+    }
+  }
+
+  /** Cancels all timers. */
+  clear() {
+    this.#timers = [];
+  }
+
+  #call(callback) {
+    try {
+      callback();
+    } catch (error) {
+      this.#uncaught.push(error);
+    }
+  }
+
+  /**
+   * Waits until all microtasks have run, which they have when a message arrives, and until their unhandled
+   * rejections are reported. Browsers do that when they like, but in order: so a rejection of ours is last.
+   */
+  async #settle() {
+    await new Promise((resolve) => {
+      this.#channel.port1.onmessage = resolve;
+      this.#channel.port2.postMessage(null);
+    });
+    await new Promise((resolve) => this.#markers.set(Promise.reject(), resolve));
+  }
+
+  #start(callback, milliseconds, values, repeats) {
+    if (typeof callback !== "function") throw new TypeError("The callback of a timer must be a function");
+    // At least a millisecond, as in Node. Otherwise a chain of timers would keep time from passing.
+    const delay = Math.max(1, Math.trunc(milliseconds) || 0) * 1e6;
+    const id = ++this.#lastId;
+    this.#schedule({ id, period: repeats ? delay : 0, callback: () => callback(...values) }, delay);
+    return new Timeout(id);
+  }
+
+  #schedule(timer, delay) {
+    timer.at = this.#host.now() + delay;
+    this.#timers.splice(this.#timers.findLastIndex(({ at }) => at <= timer.at) + 1, 0, timer);
+  }
+
+  #cancel(id) {
+    const index = this.#timers.findLastIndex((timer) => timer.id === id);
+    if (index >= 0) this.#timers.splice(index, 1);
+  }
+}

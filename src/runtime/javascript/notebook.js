@@ -1,0 +1,155 @@
+// Runs fragments as a notebook does: each sees the variables of those before it, and what articles take for
+// granted is there.
+
+import { CLIENTS, PROVIDERS, USUAL_IMPORTS } from "./clients.js";
+import { compile } from "./compile.js";
+import { describe, notePlace, placesOf } from "./errors.js";
+
+/** What a specifier may have around the name of a package: a registry or `node:`, and a version. */
+const DECORATION = /^(node|npm|jsr):|(?<=.)@[^/]*$/g;
+const NO_NETWORK = "A program has no network. It reaches only the simulated cluster, with connect().";
+const OLDER_CLIENT = "This code is for the older package nats, so nc is a connection of that client.\n";
+const TYPESCRIPT = "If this is TypeScript, remove its types. Only JavaScript runs here.";
+/** The words with which only TypeScript begins a line. */
+const TYPESCRIPT_KEYWORDS = ["interface", "type", "enum"];
+
+/** Returns the end of a fragment that Acorn cannot parse, as the fields of the act `done`. */
+function syntaxFailure({ message, pos, loc: { line, column } }, code, fragment) {
+  const text = code.split("\n")[line - 1] ?? "";
+  const error = notePlace(new SyntaxError(message.replace(` (${line}:${column})`, "")), fragment, line);
+  const isTyped =
+    [":", "as ", "type "].some((mark) => code.startsWith(mark, pos)) ||
+    TYPESCRIPT_KEYWORDS.includes(text.trim().split(" ")[0]);
+  return {
+    error: { text: `${text}\n${" ".repeat(column)}^\n${describe(error)}\n`, line },
+    hint: isTyped ? { text: TYPESCRIPT } : undefined,
+  };
+}
+
+/** Returns the hint for code that defines a function and never calls it. */
+function idleHint({ name, parameters }, code) {
+  const text = `This code defines ${name}, but does not call it.`;
+  if (!parameters.every((parameter) => Object.hasOwn(PROVIDERS, parameter))) return { text };
+  return { text, correction: `${code.trimEnd()}\n\nawait ${name}(${parameters.join(", ")});\n` };
+}
+
+/** The variables and modules of a program. */
+export class Notebook {
+  /** The variables. Those of fragments are accessors. */
+  #scope = Object.create(null);
+  #modules;
+  #write;
+  /** The connection from which we have made each `js` and `jsm`. */
+  #provided = new WeakMap();
+
+  /** Takes Node's modules by their names, and `write(stream, text)` for notes. */
+  constructor(nodeModules, write) {
+    this.#modules = new Map(Object.entries({ ...CLIENTS, ...nodeModules }));
+    this.#write = write;
+    const module = { exports: {} };
+    // The slots for `nc` and the like take what a fragment assigns without declaring it.
+    Object.assign(this.#scope, USUAL_IMPORTS, { nc: undefined, js: undefined, jsm: undefined });
+    Object.assign(this.#scope, {
+      process: nodeModules.process,
+      Buffer: nodeModules.buffer.Buffer,
+      global: globalThis,
+      module,
+      exports: module.exports,
+      __dirname: "",
+      require: Object.assign((specifier) => this.#require(specifier), { main: module }),
+      fetch: () => Promise.reject(new TypeError(NO_NETWORK)),
+    });
+  }
+
+  /** Runs a fragment to its end. Resolves to the fields `error` and `hint` of the act `done`. */
+  async run(fragment, code) {
+    let compiled;
+    try {
+      compiled = compile(code, fragment);
+      for (const declaration of compiled.imports) this.#import(declaration, fragment);
+      await this.#provide(compiled);
+      await compiled.run(this.#scope, this.#hooks(fragment));
+      return { hint: compiled.idle && idleHint(compiled.idle, code) };
+    } catch (error) {
+      if (!compiled && error.loc) return syntaxFailure(error, code, fragment);
+      const line = placesOf(error).find((place) => place.fragment === fragment)?.line;
+      return { error: { text: `${describe(error)}\n`, line } };
+    }
+  }
+
+  /** Returns the hooks that compile.js describes. */
+  #hooks(fragment) {
+    return {
+      share: (accessors) => this.#share(accessors),
+      import: async (specifier) => this.#namespace(specifier),
+      meta: { url: "file:///program.js", main: true },
+      trace(line, value) {
+        if (value instanceof Promise) value.catch((error) => notePlace(error, fragment, line));
+        return value;
+      },
+    };
+  }
+
+  /** Takes over the variables of a fragment. Until one has a value, the name keeps its earlier meaning. */
+  #share(accessors) {
+    for (const [name, { get, set }] of Object.entries(Object.getOwnPropertyDescriptors(accessors))) {
+      const earlier = Object.getOwnPropertyDescriptor(this.#scope, name);
+      const getOrEarlier = () => {
+        try {
+          return get();
+        } catch (error) {
+          if (!earlier) throw error;
+          return earlier.get ? earlier.get() : earlier.value;
+        }
+      };
+      Object.defineProperty(this.#scope, name, { get: getOrEarlier, set, configurable: true });
+    }
+  }
+
+  #define(name, value) {
+    Object.defineProperty(this.#scope, name, { value, writable: true, configurable: true });
+  }
+
+  #require(specifier) {
+    const module = this.#modules.get(String(specifier).replace(DECORATION, ""));
+    if (module) return module;
+    const known = [...this.#modules.keys()].join(", ");
+    throw new Error(`The package '${specifier}' is not available here. These are: ${known}.`);
+  }
+
+  #namespace(specifier) {
+    const module = this.#require(specifier);
+    return { ...module, default: module };
+  }
+
+  #import({ from, line, names }, fragment) {
+    try {
+      const module = this.#namespace(from);
+      for (const { local, imported, isUsed } of names) {
+        if (imported === "*") this.#define(local, module);
+        else if (imported in module) this.#define(local, module[imported]);
+        // An unused one may be a type that is left over from TypeScript.
+        else if (isUsed) throw new SyntaxError(`'${from}' does not provide an export named '${imported}'`);
+      }
+    } catch (error) {
+      throw notePlace(error, fragment, line);
+    }
+  }
+
+  /** Makes `nc`, `js` and `jsm` if the fragment needs them, and has none or only those of a closed `nc`. */
+  async #provide({ free, usesOlderApi }) {
+    const scope = this.#scope;
+    const isStale = (value) => value === undefined || this.#provided.get(value)?.isClosed();
+    const needed = ["js", "jsm"].filter((name) => free.has(name) && isStale(scope[name]));
+    if (!free.has("nc") && needed.length === 0) return;
+
+    if (scope.nc === undefined || scope.nc.isClosed?.()) {
+      if (usesOlderApi) this.#write("note", OLDER_CLIENT);
+      this.#define("nc", await PROVIDERS.nc(usesOlderApi));
+    }
+    for (const name of needed) {
+      this.#define(name, await PROVIDERS[name](scope.nc));
+      this.#provided.set(scope[name], scope.nc);
+    }
+  }
+}

@@ -1,0 +1,99 @@
+// The page's end of a worker: starts it in the sandbox (frame.js), and passes turns to and fro (worker.js).
+// The worker runs the user's code, so nothing that it says is trusted.
+
+import { downloadRuntime } from "./download.js";
+
+/** The file of a runtime that is the worker's script. */
+const SCRIPT = "worker.js";
+/** The milliseconds that the sandbox has for its first sign of life. */
+const PATIENCE = 60_000;
+/** The most characters of a reply, and of an error. */
+const [MAX_REPLY, MAX_ERROR] = [64_000_000, 1000];
+
+const BLOCKED =
+  "The sandbox for programs does not start. Check your connection. If that stays so, the browser or the " +
+  "host's content security policy forbids it.";
+
+/** Adds a hidden frame to the page, which starts a worker with this script and gives it the port. */
+function addFrame(script, port) {
+  const frame = document.createElement("iframe");
+  Object.assign(frame, { src: new URL("frame.html", import.meta.url), hidden: true, title: "Program" });
+  // Its origin is opaque if the page is in a sandbox itself.
+  frame.addEventListener("load", () => frame.contentWindow.postMessage(script, "*", [port]), { once: true });
+  document.body.append(frame);
+  return frame;
+}
+
+/**
+ * Starts a worker for "python" or "javascript". Returns `send(json)` for requests, which wait until it is
+ * ready, and `terminate()`, which also ends an endless loop.
+ *
+ * `onProgress(doneBytes, allBytes)` follows the download, `onReady()` comes when the language has loaded, and
+ * `onReply(json)` once for each request. After `onError(text)` the worker is gone. No callback comes before
+ * this function has returned, or after the worker's end.
+ */
+export function spawn(language, { onProgress, onReady, onReply, onError }) {
+  const { port1: port, port2: workersPort } = new MessageChannel();
+  /** The requests that have no reply yet. The first one is with the worker, once that is ready. */
+  const requests = [];
+  let state = "starting";
+  let frame, startTimer;
+
+  function terminate() {
+    state = "ended";
+    clearTimeout(startTimer);
+    port.close();
+    frame?.remove();
+  }
+
+  function fail(text) {
+    if (state === "ended") return;
+    terminate();
+    onError?.(text);
+  }
+
+  function sendNext() {
+    if (state === "ready" && requests.length > 0) port.postMessage(requests[0]);
+  }
+
+  function send(json) {
+    if (requests.push(json) === 1) sendNext();
+  }
+
+  function hear({ data }) {
+    if (state === "ended") return;
+    if (state === "starting" && data?.started) {
+      state = "loading";
+      clearTimeout(startTimer);
+    } else if (state === "loading" && data?.ready) {
+      state = "ready";
+      sendNext();
+      onReady?.();
+    } else if (state === "ready" && requests.length > 0 && typeof data?.reply === "string") {
+      if (data.reply.length > MAX_REPLY) return fail("The program has sent too much at once.");
+      requests.shift();
+      sendNext();
+      onReply?.(data.reply);
+    } else if (typeof data?.error === "string") {
+      fail(`The program's runtime has failed: ${data.error.slice(0, MAX_ERROR)}`);
+    } else {
+      fail("The program has answered out of turn.");
+    }
+  }
+
+  async function start() {
+    const files = await downloadRuntime(language, (...bytes) => state === "ended" || onProgress?.(...bytes));
+    if (state === "ended") return;
+    port.onmessage = hear;
+    frame = addFrame(files.get(SCRIPT), workersPort);
+    startTimer = setTimeout(() => fail(BLOCKED), PATIENCE);
+    files.delete(SCRIPT);
+    // Copied, because the next worker needs them too.
+    port.postMessage(files);
+  }
+
+  Promise.resolve()
+    .then(start)
+    .catch((error) => fail(error.message));
+  return { send, terminate };
+}
