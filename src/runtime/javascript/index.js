@@ -48,6 +48,8 @@ class Program {
   }
 
   #start() {
+    // The last process may have begun something after its exit.
+    this.#sockets.dropAll();
     this.#loop.clear();
     const exit = (code) => {
       const error = code ? { text: `The program has exited with code ${code}.\n` } : undefined;

@@ -1,0 +1,158 @@
+// JavaScript as a notebook and as a process, turn by turn. A server that only greets stands in for the engine.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { startWorker } from "./support/worker.mjs";
+
+const INFO = 'INFO {"version":"2.15.1","headers":true,"max_payload":1048576}\r\n';
+const SECOND = 1e9;
+
+/** Returns the events with which the server answers an act. */
+function answer({ act, conn, bytes }) {
+  const says = (text) => ({ event: "bytes", conn, bytes: btoa(text) });
+  if (act === "open") return [{ event: "opened", conn }, says(INFO)];
+  return act === "bytes" && atob(bytes).includes("PING\r\n") ? [says("PONG\r\n")] : [];
+}
+
+/** Starts a program. `run(code)` and `send(event)` give it ten seconds, and resolve to what it has done. */
+async function startProgram(t, seed = 1) {
+  const worker = await startWorker("javascript");
+  t.after(worker.terminate);
+  let [now, fragment] = [0, 0];
+
+  async function send(event) {
+    const [acts, end] = [[], now + 10 * SECOND];
+    for (let events = [event]; now <= end; ) {
+      const reply = await worker.turn(now, ...events);
+      acts.push(...reply.acts);
+      events = reply.acts.flatMap(answer);
+      if (events.length === 0) now = reply.until ?? Infinity;
+    }
+    now = end;
+    const all = (kind) => acts.filter(({ act }) => act === kind);
+    return {
+      output: all("output").map(({ text }) => text).join(""),
+      sent: all("bytes").map(({ bytes }) => atob(bytes)).join(""),
+      opened: all("open").map(({ host, port }) => `${host}:${port}`),
+      closed: all("close").length,
+      done: all("done")[0],
+    };
+  }
+
+  await send({ event: "start", seed, unix_ms: Date.UTC(2026, 0, 5, 9), region: "us-east" });
+  now = 0;
+  return { send, run: (code) => send({ event: "run", fragment: ++fragment, code }) };
+}
+
+test("clocks and timers follow virtual time, in UTC", async (t) => {
+  const { run } = await startProgram(t);
+  const { output, done } = await run(`import { setTimeout as sleep } from "node:timers/promises";
+    let ticks = 0;
+    const timer = setInterval(() => ++ticks === 3 && clearInterval(timer), 100).unref();
+    await sleep(2500);
+    console.log(ticks, performance.now(), new Date(), new Date().getHours(), new Date().toLocaleTimeString());`);
+  assert.equal(output, "3 2500 2026-01-05T09:00:02.500Z 9 9:00:02 AM\n");
+  assert.deepEqual(done, { act: "done", fragment: 1, at: 2.5 * SECOND });
+  const spun = await run("const end = Date.now() + 5; while (Date.now() < end);");
+  assert.ok(spun.done.at >= 10.005 * SECOND, "a program that waits by spinning gets there");
+});
+
+test("random numbers and the inboxes of both clients follow from the seed", async (t) => {
+  const code = `const older = require("nats");
+    console.log(Math.random(), crypto.randomUUID(), createInbox(), older.createInbox())`;
+  const draw = async (seed) => (await (await startProgram(t, seed)).run(code)).output.split(" ");
+  const [first, again, other] = [await draw(1), await draw(1), await draw(2)];
+  assert.deepEqual(first, again);
+  assert.deepEqual(first.map((word, index) => word === other[index]), [false, false, false, false]);
+});
+
+test("fragments share their variables, and may declare them again", async (t) => {
+  const { run } = await startProgram(t);
+  await run("let count = 1; const { a, b: [c] } = { a: 2, b: [3] }; export function get() { return count }");
+  assert.equal((await run("count += a + c; console.log(get())")).output, "6\n");
+  assert.equal((await run("const a = 7, Date = 0, setTimeout = 0; console.log(a)")).output, "7\n");
+  await run("const a = missing;");
+  assert.equal((await run("console.log(a); await nc.flush()")).output, "7\n");
+  assert.match((await run("a = 1")).done.error.text, /^ReferenceError|^TypeError/);
+});
+
+test("nc and js are there when a fragment needs them, and only then", async (t) => {
+  const { run } = await startProgram(t);
+  assert.deepEqual((await run("function f(nc) { return nc } // js")).opened, []);
+  const first = await run('nc.publish("a", "b"); console.log(typeof js.publish); await nc.drain()');
+  assert.deepEqual([first.opened, first.output, first.closed], [["127.0.0.1:4222"], "function\n", 1]);
+  assert.match(first.sent, /PUB a 1\r\nb\r\n/);
+  const older = await run("const js = nc.jetstream(); console.log(typeof js.views.kv, StringCodec().encode('a'))");
+  assert.match(older.output, /older package.*\nfunction Uint8Array\(1\) \[ 97 \]\n$/);
+  assert.equal(older.opened.length, 1);
+});
+
+test("tutorials connect in their own ways", async (t) => {
+  const { run } = await startProgram(t);
+  for (const [code, address] of [
+    ['import { connect } from "@nats-io/transport-node"; await connect({ port: 4333 })', "127.0.0.1:4333"],
+    ['const { connect } = require("nats"); await connect({ servers: "demo.nats.io" })', "demo.nats.io:4222"],
+    ['import * as ws from "nats.ws"; await ws.connect({ servers: ["wss://a.b:8443"] })', "a.b:8443"],
+    ['await (await import("jsr:@nats-io/nats-core@3")).wsconnect({ servers: "wss://a.b" })', "a.b:443"],
+    ['#!/usr/bin/env node\nif (require.main === module) nc = await connect({ servers: "u:p@n:1" })', "n:1"],
+  ]) {
+    const { opened, done } = await run(code);
+    assert.deepEqual([opened, done.error], [[address], undefined], code);
+  }
+});
+
+test("errors have the user's lines", async (t) => {
+  const { run } = await startProgram(t);
+  const errorOf = async (code) => (await run(code)).done.error;
+  await run('import {\n  connect,\n} from "nats";\nfunction fail() {\n  throw new RangeError("no");\n}');
+  assert.deepEqual(await errorOf("\nfail();"), {
+    text: "RangeError: no\n    at line 5 of fragment 1\n    at line 2 of fragment 2\n",
+    line: 2,
+  });
+  const late = await errorOf('async function main() {\n  await nc.request("a");\n}\nmain();');
+  assert.deepEqual([late.text.split("\n")[0], late.line], ["TimeoutError: timeout", 2]);
+  const missing = await errorOf('\n\nimport express from "express";');
+  assert.deepEqual([missing.text.split(".")[0], missing.line], ["Error: The package 'express' is not available here", 3]);
+
+  const { done } = await run("\nconst a: string = 1;");
+  assert.match(done.error.text, /^const a: string = 1;\n {7}\^\nSyntaxError: Unexpected token\n/);
+  assert.deepEqual([done.error.line, done.hint.text.includes("TypeScript")], [2, true]);
+  const { output } = await run('setTimeout(async () => {\n  throw new Error("late");\n}, 5);\nconsole.log(Error("a"))');
+  assert.equal(output, "Error: a\n    at line 4 of fragment 6\nError: late\n    at line 2 of fragment 6\n");
+});
+
+test("code that starts nothing gets a correction that does", async (t) => {
+  const { run } = await startProgram(t);
+  const { hint } = (await run('async function main(nc) { help() }\nconst help = () => console.log("hi")')).done;
+  const corrected = await run(hint.correction);
+  assert.deepEqual([corrected.output, corrected.done.hint], ["hi\n", undefined]);
+});
+
+test("an interrupt calls the handlers, and an exit ends connections, timers and fragments", async (t) => {
+  const { run, send } = await startProgram(t);
+  const started = await run(`process.on("SIGINT", () => {
+      console.log("bye");
+      try { process.exit(0) } finally { console.log("too late") }
+    });
+    setInterval(() => console.log("tick"), 9000);
+    for await (const message of nc.subscribe("a"));`);
+  assert.deepEqual([started.output, started.done], ["tick\n", undefined]);
+  const { output, closed, done } = await send({ event: "interrupt" });
+  assert.deepEqual([output, closed, done.fragment, done.error], ["bye\n", 1, 1, undefined]);
+
+  assert.equal((await run("await nc.closed()")).done, undefined);
+  assert.equal((await send({ event: "interrupt" })).done.fragment, 2);
+  assert.match((await run("process.exit(3)")).done.error.text, /code 3/);
+});
+
+test("files can be read, and output is formatted and bounded", async (t) => {
+  const { run, send } = await startProgram(t);
+  await send({ event: "file", name: "a.txt", bytes: btoa("hi") });
+  const { output } = await run(`import fs from "fs";
+    console.log("%s!", await fs.promises.readFile("./a.txt", "utf8"), { a: [new Map([[1, "b"]])] });
+    console.log(fs.readFileSync("a.txt"), Buffer.from("hi").toString("hex"), fs.existsSync("model.pkl"));`);
+  assert.equal(output, "hi! { a: [ Map(1) { 1 => 'b' } ] }\n<Buffer 68 69> 6869 true\n");
+  const flood = await run('for (let i = 0; i < 9000; i++) console.log("ä".repeat(50));');
+  assert.ok(Buffer.byteLength(flood.output) < 64_100);
+  assert.match(flood.output, /left out.\n$/);
+});
