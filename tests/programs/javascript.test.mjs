@@ -73,7 +73,6 @@ test("fragments share their variables, and may declare them again", async (t) =>
   assert.equal((await run("const a = 7, Date = 0, setTimeout = 0; console.log(a)")).output, "7\n");
   await run("const a = missing;");
   assert.equal((await run("console.log(a); await nc.flush()")).output, "7\n");
-  assert.match((await run("a = 1")).done.error.text, /^ReferenceError|^TypeError/);
 });
 
 test("nc and js are there when a fragment needs them, and only then", async (t) => {

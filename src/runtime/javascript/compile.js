@@ -124,9 +124,9 @@ export function compile(code, fragment) {
     .map(({ name }) => `get ${name}() { return ${name} }, set ${name}(_${name}) { ${name} = _${name} }`);
   // `with` is the one way to give code variables that come and go, without making them global.
   const source = [
-    `(function (${HOOKS}) { with (this) return (async () => { ${HOOKS}.share({ ${accessors} });`,
+    `(function (${HOOKS}) { with (this) return async () => { ${HOOKS}.share({ ${accessors} });`,
     applyEdits(code, editsFor(tree, code)),
-    "})() })",
+    "} })",
     `//# sourceURL=${fileName(fragment)}`,
   ];
   return {
@@ -134,6 +134,6 @@ export function compile(code, fragment) {
     free: freeNames(scope),
     usesOlderApi: usesOlderApi(tree),
     idle: idleFunction(tree, scope),
-    run: (names, hooks) => globalThis.eval(source.join("\n")).call(names, hooks),
+    run: (names, hooks) => globalThis.eval(source.join("\n")).call(names, hooks)(),
   };
 }
