@@ -146,7 +146,7 @@ for (const [name, launchBrowser] of Object.entries(BROWSERS)) {
       await begin("javascript");
       const code = `const { postMessage } = MessagePort.prototype;
         MessagePort.prototype.postMessage = function (data) { postMessage.call(this, data && { ready: true }) };`;
-      await assert.rejects(run(code), /out of turn/);
+      await assert.rejects(run(code).then(() => run("1")), /out of turn/);
     });
   });
 }
