@@ -19,7 +19,8 @@ async function memory(browser) {
   if (process.platform !== "linux") return NaN;
   const devtools = await browser.newBrowserCDPSession();
   const { processInfo } = await devtools.send("SystemInfo.getProcessInfo");
-  const kilobytes = ({ id }) => Number(readFileSync(`/proc/${id}/smaps_rollup`, "utf8").match(/Pss: +(\d+)/)[1]);
+  const usage = ({ id }) => readFileSync(`/proc/${id}/smaps_rollup`, "utf8");
+  const kilobytes = (renderer) => Number(usage(renderer).match(/Pss: +(\d+)/)[1]);
   const renderers = processInfo.filter(({ type }) => type === "renderer");
   return renderers.reduce((sum, renderer) => sum + kilobytes(renderer), 0) / 1000;
 }
@@ -62,7 +63,7 @@ for (const language of Object.keys(FIRST_LINES)) {
   const rounds = [];
   while (rounds.length < ROUNDS) rounds.push(await measure(language));
   const figures = rounds[0].map((_, column) => median(rounds.map((round) => round[column])));
-  const cells = figures.map((value, column) => (column % 2 ? `${value.toFixed(0)} MB` : `${value.toFixed(2)} s`));
+  const cells = figures.map((value, at) => (at % 2 ? `${value.toFixed(0)} MB` : `${value.toFixed(2)} s`));
   console.log(`| ${language} | ${download().toFixed(2)} MB | ${cells.join(" | ")} |`);
 }
 await host.stop();

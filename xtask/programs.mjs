@@ -1,5 +1,5 @@
 // Gives a site its folder `programs`: `node xtask/programs.mjs SITE`. It has the editor, the sandbox and the
-// runtimes of src/runtime, with their licences. The folder is kept in target/ until one of its sources changes.
+// runtimes of src/runtime, with their licences. It is kept in target/ until one of its sources changes.
 
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";

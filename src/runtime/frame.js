@@ -1,7 +1,7 @@
 // The script of frame.html, which starts a worker with an opaque origin under that page's policy.
 //
-// The page loads the frame without `sandbox`, because a service worker cannot serve a sandboxed one. The frame
-// then puts a copy of itself into a sandboxed frame, and only a copy without an origin starts the worker.
+// The page loads the frame without `sandbox`, because a service worker cannot serve a sandboxed one. The
+// frame then puts a copy of itself into a sandboxed frame. Only a copy without an origin starts the worker.
 
 "use strict";
 

@@ -73,7 +73,7 @@ export function serve(load, port) {
   };
 }
 
-/** Runs a language in the sandbox's worker, which gets its port from frame.js and says `{ started }` first. */
+/** Runs a language in the sandbox. The worker gets its port from frame.js, and says `{ started }` first. */
 export function serveInSandbox(load) {
   self.onmessage = ({ ports: [port] }) => {
     self.onmessage = null;

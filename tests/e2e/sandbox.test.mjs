@@ -18,8 +18,8 @@ const BROWSERS = {
 };
 
 /**
- * Tries each way out, and leaves in `self.outcome` those that were open. Both languages run its source in their
- * worker, where it gets at the browser's own functions, past the stand-ins that a runtime gives to programs.
+ * Tries each way out, and leaves in `self.outcome` those that were open. Both languages run its source in
+ * their worker, where it uses the browser's own functions, not the stand-ins that a runtime gives programs.
  */
 async function escape(url) {
   const event = (target, success) =>
@@ -138,14 +138,18 @@ for (const [name, launchBrowser] of Object.entries(BROWSERS)) {
     test("JavaScript's errors have the user's lines, and come in the turn in which they happen", async () => {
       await begin("javascript");
       const code = "function fail() {\n  throw new Error('no');\n}\n(async () => fail())();\nconsole.log(1);";
-      assert.equal(await run(code), "1\nError: no\n    at line 2 of fragment 1\n" + "    at line 4 of fragment 1\n");
-      assert.equal(await run("console.log(Math.random(), new Date())"), "0.6270739405881613 1970-01-01T00:00:02.000Z\n");
+      const trace = "    at line 2 of fragment 1\n    at line 4 of fragment 1\n";
+      assert.equal(await run(code), `1\nError: no\n${trace}`);
+      const seeded = await run("console.log(Math.random(), new Date())");
+      assert.equal(seeded, "0.6270739405881613 1970-01-01T00:00:02.000Z\n");
     });
 
     test("a program that takes over the worker's port is ended", async () => {
       await begin("javascript");
       const code = `const { postMessage } = MessagePort.prototype;
-        MessagePort.prototype.postMessage = function (data) { postMessage.call(this, data && { ready: true }) };`;
+        MessagePort.prototype.postMessage = function (data) {
+          postMessage.call(this, data && { ready: true });
+        };`;
       await assert.rejects(run(code).then(() => run("1")), /out of turn/);
     });
   });
@@ -183,5 +187,6 @@ test("a runtime is fetched once, with progress, and one that is missing is expla
   });
   const runtimes = host.served.filter(({ file }) => /^programs.(javascript|python)/.test(file));
   assert.equal(runtimes.length, 1);
-  assert.deepEqual([progress[0], progress.at(-1)], [0, runtimes[0].bytes].map((done) => [done, runtimes[0].bytes]));
+  const [{ bytes }] = runtimes;
+  assert.deepEqual([progress[0], progress.at(-1)], [[0, bytes], [bytes, bytes]]);
 });

@@ -1,4 +1,4 @@
-// JavaScript as a notebook and as a process, turn by turn. A server that only greets stands in for the engine.
+// JavaScript as a notebook and as a process, turn by turn. The server here only greets.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -50,7 +50,8 @@ test("clocks and timers follow virtual time, in UTC", async (t) => {
     let ticks = 0;
     const timer = setInterval(() => ++ticks === 3 && clearInterval(timer), 100).unref();
     await sleep(2500);
-    console.log(ticks, performance.now(), new Date(), new Date().getHours(), new Date().toLocaleTimeString());`);
+    const now = new Date();
+    console.log(ticks, performance.now(), now, now.getHours(), now.toLocaleTimeString());`);
   assert.equal(output, "3 2500 2026-01-05T09:00:02.500Z 9 9:00:02 AM\n");
   assert.deepEqual(done, { act: "done", fragment: 1, at: 2.5 * SECOND });
   const spun = await run("const end = Date.now() + 5; while (Date.now() < end);");
@@ -81,7 +82,8 @@ test("nc and js are there when a fragment needs them, and only then", async (t) 
   const first = await run('nc.publish("a", "b"); console.log(typeof js.publish); await nc.drain()');
   assert.deepEqual([first.opened, first.output, first.closed], [["127.0.0.1:4222"], "function\n", 1]);
   assert.match(first.sent, /PUB a 1\r\nb\r\n/);
-  const older = await run("const js = nc.jetstream(); console.log(typeof js.views.kv, StringCodec().encode('a'))");
+  const older = await run(`const js = nc.jetstream();
+    console.log(typeof js.views.kv, StringCodec().encode("a"))`);
   assert.match(older.output, /older package.*\nfunction Uint8Array\(1\) \[ 97 \]\n$/);
   assert.equal(older.opened.length, 1);
 });
@@ -111,18 +113,23 @@ test("errors have the user's lines", async (t) => {
   const late = await errorOf('async function main() {\n  await nc.request("a");\n}\nmain();');
   assert.deepEqual([late.text.split("\n")[0], late.line], ["TimeoutError: timeout", 2]);
   const missing = await errorOf('\n\nimport express from "express";');
-  assert.deepEqual([missing.text.split(".")[0], missing.line], ["Error: The package 'express' is not available here", 3]);
+  assert.match(missing.text, /^Error: The package 'express' is not available here/);
+  assert.equal(missing.line, 3);
 
   const { done } = await run("\nconst a: string = 1;");
   assert.match(done.error.text, /^const a: string = 1;\n {7}\^\nSyntaxError: Unexpected token\n/);
   assert.deepEqual([done.error.line, done.hint.text.includes("TypeScript")], [2, true]);
-  const { output } = await run('setTimeout(async () => {\n  throw new Error("late");\n}, 5);\nconsole.log(Error("a"))');
+  const { output } = await run(`setTimeout(async () => {
+      throw new Error("late");
+    }, 5);
+    console.log(new Error("a"))`);
   assert.equal(output, "Error: a\n    at line 4 of fragment 6\nError: late\n    at line 2 of fragment 6\n");
 });
 
 test("code that starts nothing gets a correction that does", async (t) => {
   const { run } = await startProgram(t);
-  const { hint } = (await run('async function main(nc) { help() }\nconst help = () => console.log("hi")')).done;
+  const code = 'async function main(nc) { help() }\nconst help = () => console.log("hi")';
+  const { hint } = (await run(code)).done;
   const corrected = await run(hint.correction);
   assert.deepEqual([corrected.output, corrected.done.hint], ["hi\n", undefined]);
 });

@@ -7,6 +7,8 @@ import * as obj from "@nats-io/obj";
 import * as older from "nats.ws";
 
 const DEFAULT_PORT = 4222;
+/** The options of a manager that sends no request of its own, which the user's code would not explain. */
+const NO_CHECK = { checkAPI: false };
 
 /** Returns a `connect` that takes the addresses of a TCP client, for one that opens WebSockets. */
 function likeTcp(connect) {
@@ -17,7 +19,8 @@ function likeTcp(connect) {
 
   return async (options = {}) => {
     // The simulated cluster has no TLS, and the older client also took an address in place of the options.
-    const { servers, port, tls: _tls, ...rest } = typeof options === "string" ? { servers: options } : options;
+    if (typeof options === "string") options = { servers: options };
+    const { servers, port, tls: _tls, ...rest } = options;
     const all = [servers ?? `127.0.0.1:${port ?? DEFAULT_PORT}`].flat();
     return connect({ ...rest, servers: all.map(address) });
   };
@@ -42,9 +45,9 @@ export const CLIENTS = {
 /** The names that a fragment need not import. Those of the current client win. */
 export const USUAL_IMPORTS = { ...version2, ...transport, ...jetstream, ...kv, ...obj };
 
-/** Makes `nc`, `js` or `jsm` for a fragment. A connection of the older client has methods for the last two. */
+/** Makes `nc`, `js` or `jsm` for a fragment. The older client's connection has methods for the last two. */
 export const PROVIDERS = {
   nc: (isOlder) => (isOlder ? version2 : transport).connect(),
   js: (nc) => nc.jetstream?.() ?? jetstream.jetstream(nc),
-  jsm: (nc) => nc.jetstreamManager?.({ checkAPI: false }) ?? jetstream.jetstreamManager(nc, { checkAPI: false }),
+  jsm: (nc) => nc.jetstreamManager?.(NO_CHECK) ?? jetstream.jetstreamManager(nc, NO_CHECK),
 };

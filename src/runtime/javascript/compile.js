@@ -75,7 +75,11 @@ function importsOf(tree, scope) {
   });
   return tree.body
     .filter(({ type }) => type === "ImportDeclaration")
-    .map((node) => ({ from: node.source.value, line: node.loc.start.line, names: node.specifiers.map(nameOf) }));
+    .map(({ source, loc, specifiers }) => ({
+      from: source.value,
+      line: loc.start.line,
+      names: specifiers.map(nameOf),
+    }));
 }
 
 /** Returns the names that the code reads before it has given them a value. */
