@@ -117,7 +117,7 @@ test("errors have the user's lines", async (t) => {
   assert.equal(missing.line, 3);
 
   const { done } = await run("\nconst a: string = 1;");
-  assert.match(done.error.text, /^const a: string = 1;\n {7}\^\nSyntaxError: Unexpected token\n/);
+  assert.match(done.error.text, /^const a: string = 1;\n {7}\^\nSyntaxError: Missing initializer/);
   assert.deepEqual([done.error.line, done.hint.text.includes("TypeScript")], [2, true]);
   const { output } = await run(`setTimeout(async () => {
       throw new Error("late");
