@@ -1,0 +1,50 @@
+// Python for the worker: starts Pyodide from the bytes that the page has passed in, and gives its turns to the
+// package in the folder windtunnel. xtask/python-runtime.mjs prepares the files.
+
+const NATS = "/lib/nats.zip";
+const PACKAGES = "/lib/runtime";
+
+async function importModule(bytes) {
+  const url = URL.createObjectURL(new Blob([bytes], { type: "text/javascript" }));
+  try {
+    return await import(url);
+  } finally {
+    URL.revokeObjectURL(url);
+  }
+}
+
+/** Starts Pyodide without a network. */
+async function startPyodide(files) {
+  // Pyodide fetches its WebAssembly and its standard library, and refuses a worker that has importScripts.
+  const { fetch, importScripts } = globalThis;
+  const headers = { "Content-Type": "application/wasm" };
+  globalThis.fetch = async (url) => new Response(files.get(String(url).split("/").pop()), { headers });
+  globalThis.importScripts = undefined;
+  try {
+    const { loadPyodide } = await importModule(files.get("pyodide.mjs"));
+    return await loadPyodide({
+      indexURL: "https://runtime.invalid/",
+      createPyodideModule: (await importModule(files.get("pyodide.asm.mjs"))).default,
+      lockFileContents: new TextDecoder().decode(files.get("pyodide-lock.json")),
+      env: { PYTHONHASHSEED: "0", PYTHONDONTWRITEBYTECODE: "1", PYTHONPATH: `${NATS}:${PACKAGES}` },
+    });
+  } finally {
+    Object.assign(globalThis, { fetch, importScripts });
+  }
+}
+
+/** Loads Python, as worker.js expects of a language. */
+export async function load(files, host) {
+  const pyodide = await startPyodide(files);
+  pyodide.FS.writeFile(NATS, new Uint8Array(files.get("nats.zip")));
+  pyodide.FS.mkdirTree(`${PACKAGES}/windtunnel`);
+  const modules = JSON.parse(new TextDecoder().decode(files.get("windtunnel.json")));
+  for (const [name, source] of Object.entries(modules)) {
+    pyodide.FS.writeFile(`${PACKAGES}/windtunnel/${name}`, source);
+  }
+  pyodide.registerJsModule("windtunnel_host", host);
+  // Python has already noted that the paths did not exist.
+  pyodide.runPython("import sys; sys.path_importer_cache.clear()");
+  const turn = pyodide.runPython("from windtunnel.program import Program; Program().turn");
+  return { turn: async (events) => turn(events) };
+}

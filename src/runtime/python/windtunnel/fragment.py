@@ -1,0 +1,73 @@
+"""A piece of the user's code while it runs: what it has started, and where it blocks."""
+
+import asyncio
+import contextvars
+
+from . import lines
+
+# The fragment that the running code belongs to. Tasks and callbacks inherit it.
+current = contextvars.ContextVar("fragment", default=None)
+
+
+def thrown_with(error):
+    """Returns the error that `Fragment.throw` has put into a cancellation, or None."""
+    cause = error.args[0] if isinstance(error, asyncio.CancelledError) and error.args else None
+    return cause if isinstance(cause, BaseException) else None
+
+
+class Fragment:
+    """Plays the part of a process's main thread. All fragments share one event loop."""
+
+    def __init__(self, number, code):
+        self.number = number
+        self.code = code
+        self.filename = lines.register(number, code)
+        # The task that runs its top level.
+        self.task = None
+        # Whether it runs an event loop or exits, as a whole program does. Then nothing outlives it.
+        self.is_script = False
+        # Its unfinished tasks and open connections. Dictionaries, because they keep their order.
+        self.tasks = {}
+        self.connections = {}
+        self._awaited = None
+        self._wakeup = None
+        self._thrown = None
+
+    def adopt(self, task):
+        """Counts a task as its own until it is done."""
+        self.tasks[task] = None
+        task.add_done_callback(self.tasks.pop)
+
+    async def block(self, future=None):
+        """Waits until the future is done or the loop is stopped. Raises what `throw` is given."""
+        self._awaited = future
+        self._wakeup = asyncio.get_running_loop().create_future()
+        if future:
+            future.add_done_callback(self.wake)
+        try:
+            await self._wakeup
+        finally:
+            if future:
+                future.remove_done_callback(self.wake)
+            self._awaited = self._wakeup = None
+        thrown, self._thrown = self._thrown, None
+        if thrown:
+            raise thrown
+
+    def wake(self, future=None):
+        """Ends `block`, as `loop.stop()` does, or because this future is done."""
+        if self._wakeup and not self._wakeup.done() and future in (None, self._awaited):
+            self._wakeup.set_result(None)
+
+    def throw(self, error):
+        """Raises SystemExit or KeyboardInterrupt where it blocks. A top-level `await` is cancelled."""
+        if self._wakeup:
+            self._thrown = error
+            self.wake()
+        else:
+            self.task.cancel(error)
+
+    def waiting_line(self):
+        """Returns the user's line that it waits at, or None."""
+        is_task = isinstance(self._awaited, asyncio.Task)
+        return (is_task and lines.waiting(self._awaited)) or lines.waiting(self.task)

@@ -1,0 +1,93 @@
+"""Tracebacks without our frames, and the sentences that help a user on: the `error` and `hint` of a fragment."""
+
+import ast
+import re
+import traceback
+
+from . import corrections, lines, rewrite
+
+# Patterns for the last line of a traceback, each with its advice. `\1` is the pattern's first group.
+_ADVICE = {
+    r"ModuleNotFoundError: .*?'([\w.]+)'":
+        r"The package \1 is not available here. Programs can use nats-py and Python's standard library.",
+    r"NameError: name '(\w+)'": r"Nothing has defined \1 yet. If an earlier fragment does, run that one first.",
+    r"FileNotFoundError: .*'(.+)'": r"There is no file \1. Drop it on the page, or use the sample model.pkl.",
+    r"NoStreamResponseError": "No stream answered. Create one for this subject, or check that it has a leader.",
+    r"BucketNotFoundError": "This bucket does not exist yet. Create it first.",
+    r"NoRespondersError": "No application is subscribed to this subject. Start the one that replies first.",
+    r"can't start new thread": "There are no threads here. Use asyncio.create_task() instead.",
+    r"asyncio.run\(\) cannot be called|event loop is already running":
+        "The event loop is already running here. Use await instead.",
+}
+_NO_ARGUMENTS = 'A program has no command line here. Set one in its first line: sys.argv += ["hello"]'
+_NO_VARIABLE = 'This environment variable is not set. Set it in the first line: os.environ[{}] = "..."'
+_NO_SHELL = "This line is for a shell, not for Python. Remove it: nats-py is already installed."
+_SHELL_LINE = re.compile(r"^[$!% ]*(pip3?|python3? -m pip|uv) (install|add) .*\n?", re.MULTILINE)
+_DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
+
+
+def install():
+    """Leaves our frames out of all tracebacks, also those that the program prints or logs."""
+    format_frame = traceback.StackSummary.format_frame_summary
+
+    def format_unless_ours(self, frame, **options):
+        return None if lines.is_ours(frame.filename) else format_frame(self, frame, **options)
+
+    traceback.StackSummary.format_frame_summary = format_unless_ours
+
+
+def describe(error, fragment):
+    """Returns the traceback of the error that ended a fragment, and the fragment's innermost line in it."""
+    frames = traceback.extract_tb(error.__traceback__)
+    own = [frame.lineno for frame in frames if frame.filename == fragment.filename]
+    if isinstance(error, SyntaxError) and error.filename == fragment.filename:
+        own.append(error.lineno)
+    if isinstance(error, SystemExit):
+        text = f"SystemExit: {error.code}\n"
+    elif isinstance(error, ModuleNotFoundError):
+        text = f"ModuleNotFoundError: {str(error).splitlines()[0]}\n"
+    else:
+        text = "".join(traceback.format_exception(error))
+    return {"text": text, "line": own[-1] if own else None}
+
+
+def for_error(error, fragment):
+    """Returns the hint for the error that ended a fragment, or None."""
+    last_line = f"{type(error).__name__}: {error}"
+    files = [frame.filename for frame in traceback.extract_tb(error.__traceback__)]
+    if isinstance(error, SyntaxError):
+        if _SHELL_LINE.match(error.text or ""):
+            return {"text": _NO_SHELL, "correction": _SHELL_LINE.sub("", fragment.code)}
+        return None
+    if isinstance(error, SystemExit) and any(name.endswith("argparse.py") for name in files):
+        return {"text": _NO_ARGUMENTS}
+    if isinstance(error, KeyError) and files[-1].endswith(("os.py", "<frozen os>")):
+        return {"text": _NO_VARIABLE.format(error)}
+    if found := corrections.correction(fragment.code, last_line):
+        return {"text": found[0], "correction": found[1]}
+    for pattern, advice in _ADVICE.items():
+        if match := re.search(pattern, last_line):
+            return {"text": match.expand(advice)}
+    return None
+
+
+def for_idle_code(code):
+    """Returns the hint for code that defines functions but starts nothing, or None."""
+    tree = rewrite.parse(code)
+    defined = {node.name: node for node in tree.body if isinstance(node, _DEFINITIONS)}
+    top_level = rewrite.own_nodes(tree)
+    waits = any(isinstance(node, (ast.Await, ast.AsyncFor, ast.AsyncWith)) for node in top_level)
+    if not defined or waits or any(getattr(node, "id", None) in defined for node in top_level):
+        return None
+    used = {node.id for node in ast.walk(tree) if isinstance(node, ast.Name)}
+    name = "main" if "main" in defined else ([name for name in defined if name not in used] or [*defined])[-1]
+    hint = {"text": f"This code defines {name}, but nothing calls it. Call it here or in the next fragment."}
+    function = defined[name]
+    if not isinstance(function, ast.ClassDef):
+        parameters = [parameter.arg for parameter in function.args.args]
+        required = parameters[: len(parameters) - len(function.args.defaults)]
+        # The prelude has these.
+        if set(required) <= {"nc", "js", "loop"}:
+            keyword = "await " if isinstance(function, ast.AsyncFunctionDef) else ""
+            hint["correction"] = f"{code.rstrip()}\n\n\n{keyword}{name}({', '.join(required)})\n"
+    return hint
