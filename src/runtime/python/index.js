@@ -1,5 +1,5 @@
-// Python for the worker: starts Pyodide from the bytes that the page has passed in, and gives its turns to the
-// package in the folder windtunnel. xtask/python-runtime.mjs prepares the files.
+// Python for the worker: starts Pyodide from the bytes that the page has passed in, and gives its turns to
+// the package in the folder windtunnel. xtask/python-runtime.mjs prepares the files.
 
 const NATS = "/lib/nats.zip";
 const PACKAGES = "/lib/runtime";

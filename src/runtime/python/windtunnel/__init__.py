@@ -1,6 +1,6 @@
 """Runs a user's Python with nats-py, on the world's clock and network.
 
-A worker must not block, so the event loop is pumped: in each turn it runs until everything waits, and returns.
+A worker must not block, so the event loop is pumped: in each turn, it runs until everything waits.
 
 host         the worker: time, acts, output
 lines        the user's lines in stacks and tasks

@@ -1,7 +1,7 @@
 """Forms that are widely printed, but fail with the current nats-py, and how to correct them.
 
-A correction looks at one node of the syntax tree. If that has the wrong form, it yields edits: a node, and the
-text to put in its place. The rest of the fragment stays as the user wrote it.
+A correction looks at one node of the syntax tree. If that has the wrong form, it yields edits: a node, and
+the text to put in its place. The rest of the fragment stays as the user wrote it.
 """
 
 import ast
@@ -73,14 +73,20 @@ def _is_text(node):
     return isinstance(node, ast.Constant) and isinstance(node.value, str)
 
 
-@_form("cannot create queue subscription", "In nats-py, a queue group must have the name of its durable consumer.")
+@_form(
+    "cannot create queue subscription",
+    "In nats-py, a queue group must have the name of its durable consumer.",
+)
 def _(node, source):
     given = _keywords(node, "subscribe")
     if "queue" in given and "durable" in given:
         yield given["queue"].value, source.text(given["durable"].value)
 
 
-@_form("'NoneType' object has no attribute", "A watcher yields None once, after the values that were already there.")
+@_form(
+    "'NoneType' object has no attribute",
+    "A watcher yields None once, after the values that were already there.",
+)
 def _(node, source):
     if not (isinstance(node, ast.AsyncFor) and isinstance(node.target, ast.Name)):
         return
@@ -102,14 +108,20 @@ def _(node, source):
             yield node, f"{source.text(node.left)} {operator} None"
 
 
-@_form("'async for' requires .* got coroutine", "list(), keys() and history() return a list: await it, then loop.")
+@_form(
+    "'async for' requires .* got coroutine",
+    "list(), keys() and history() return a list: await it, then loop.",
+)
 def _(node, source):
     if isinstance(node, ast.AsyncFor) and _is_method(node.iter, "list", "keys", "history"):
         call = source.text(node.iter)
         yield node, "for" + source.text(node).split("for", 1)[1].replace(call, f"await {call}", 1)
 
 
-@_form("'ObjectStore' object has no attribute 'info'", "In nats-py, an object store's info() is called get_info().")
+@_form(
+    "'ObjectStore' object has no attribute 'info'",
+    "In nats-py, an object store's info() is called get_info().",
+)
 def _(node, source):
     if isinstance(node, ast.Await) and _is_method(node.value, "info") and node.value.args:
         yield node.value.func, f"{source.text(node.value.func.value)}.get_info"
@@ -147,7 +159,8 @@ def _(node, _source):
 def _(node, source):
     if _is_method(node, "auto_unsubscribe", "unsubscribe", "drain") and node.args:
         subscription, *limit = map(source.text, node.args)
-        if node.func.attr == "auto_unsubscribe" or re.search(r"\b(nc|client)\w*$", source.text(node.func.value)):
+        is_client = re.search(r"\b(nc|client)\w*$", source.text(node.func.value))
+        if is_client or node.func.attr == "auto_unsubscribe":
             method = node.func.attr.removeprefix("auto_")
             yield node, f"{subscription}.{method}({''.join(f'limit={count}' for count in limit)})"
 
@@ -171,9 +184,9 @@ def _(node, source):
     if _is_method(node, "publish", "request", "respond", "put", "create", "update"):
         position = 0 if node.func.attr == "respond" else 1
         for payload in node.args[position : position + 1]:
-            if _is_text(payload) or isinstance(payload, ast.JoinedStr) or ast.unparse(payload).startswith("json.dumps("):
-                if called_name(payload) != "encode":
-                    yield payload, f"{source.text(payload)}.encode()"
+            is_json = called_name(payload) == "dumps" and source.text(payload.func) == "json.dumps"
+            if is_json or _is_text(payload) or isinstance(payload, ast.JoinedStr):
+                yield payload, f"{source.text(payload)}.encode()"
 
 
 def correction(code, error):

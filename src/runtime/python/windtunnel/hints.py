@@ -1,4 +1,4 @@
-"""Tracebacks without our frames, and the sentences that help a user on: the `error` and `hint` of a fragment."""
+"""The `error` and `hint` of a fragment: tracebacks without our frames, and sentences that help."""
 
 import ast
 import re
@@ -12,7 +12,7 @@ _ADVICE = {
         r"The package \1 is not available here. Programs can use nats-py and Python's standard library.",
     r"NameError: name '(\w+)'": r"Nothing has defined \1 yet. If an earlier fragment does, run that one first.",
     r"FileNotFoundError: .*'(.+)'": r"There is no file \1. Drop it on the page, or use the sample model.pkl.",
-    r"NoStreamResponseError": "No stream answered. Create one for this subject, or check that it has a leader.",
+    r"NoStreamResponseError": "No stream answered. Create one for this subject, or wait for its leader.",
     r"BucketNotFoundError": "This bucket does not exist yet. Create it first.",
     r"NoRespondersError": "No application is subscribed to this subject. Start the one that replies first.",
     r"can't start new thread": "There are no threads here. Use asyncio.create_task() instead.",

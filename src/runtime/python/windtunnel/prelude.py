@@ -11,6 +11,7 @@ import importlib
 import os
 import pickle
 import random
+import re
 import sys
 import types
 
@@ -64,7 +65,8 @@ def _free_names(code):
 
 def _imported(name, source):
     """Returns what a name usually stands for, or None."""
-    if name in _MODULES or (name == "datetime" and ("datetime.datetime" in source or "datetime.time" in source)):
+    # `datetime` is a class, unless the code treats it as the module.
+    if name in _MODULES or (name == "datetime" and re.search(r"\bdatetime\.(date|time|UTC)", source)):
         return importlib.import_module(name)
     if name in _MEMBERS:
         return getattr(importlib.import_module(_MEMBERS[name]), name)

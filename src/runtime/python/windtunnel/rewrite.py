@@ -1,7 +1,7 @@
 """Compiles a fragment so that it awaits where it would block. All lines keep their numbers.
 
-A call that may block, `f(x)`, becomes `await __awaitable__(f)(x)`. Its name only makes it a candidate: whether
-`f` has a twin is decided when it is called.
+A call that may block, `f(x)`, becomes `await __awaitable__(f)(x)`. Its name only makes it a candidate:
+whether `f` has a twin is decided when it is called.
 """
 
 import ast
