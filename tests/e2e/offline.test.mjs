@@ -10,6 +10,7 @@ import { after, before, test } from "node:test";
 import { DIST } from "./support/host.mjs";
 import { assertClean, started } from "./support/browser.mjs";
 import { ownSites } from "./support/site.mjs";
+import { eventually } from "./support/wait.mjs";
 
 const PICTURE = "stills/scene-one-order.png";
 const UNUSED = "stills/index.png";
@@ -49,6 +50,35 @@ test("lessons, scenes and demonstrations work after one visit, and pictures once
   assert.match(await get(page, PICTURE), /PNG/);
   assertClean(problems);
   assert.equal(await get(page, UNUSED), null);
+});
+
+/** Runs in the page: loads the editor, starts a worker, and returns what a program prints in it. */
+async function runProgram() {
+  const [{ spawn }] = await Promise.all([import("./programs/sandbox.js"), import("./programs/editor.js")]);
+  const events = [{ event: "run", fragment: 1, code: "console.log(6 * 7)" }];
+  const reply = await new Promise((onReply, onError) => {
+    spawn("javascript", { onReply, onError }).send(JSON.stringify({ at: 0, events }));
+  });
+  return JSON.parse(reply).acts[0].text;
+}
+
+test("the runtime of a language is fetched only when it is used, and then works offline", async (t) => {
+  const { host, page, problems } = await firstVisit(t);
+  const servedBelow = (folder) => host.served.filter(({ file }) => file.startsWith(folder));
+  await started(page);
+  assert.deepEqual(servedBelow("programs/"), []);
+  assert.equal(await page.evaluate(runProgram), "42\n");
+  assert.deepEqual(servedBelow("programs/python/"), []);
+  // The service worker keeps a file after it has answered with it.
+  const isKept = ({ file }) =>
+    page.evaluate((url) => caches.match(url, { ignoreSearch: true }).then(Boolean), file);
+  for (const file of servedBelow("programs/")) await eventually(async () => assert.ok(await isKept(file)));
+  await host.stop();
+
+  await page.reload();
+  await started(page);
+  assert.equal(await page.evaluate(runProgram), "42\n");
+  assertClean(problems);
 });
 
 /** Returns a later build, in which a lesson and a picture have changed, and which has another page. */
