@@ -12,7 +12,7 @@ const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const RUNTIME = join(ROOT, "src/runtime");
 const CACHE = join(ROOT, "target/programs");
 /** The files and folders from which the folder is made. */
-const SOURCES = ["src/runtime", "xtask/programs.mjs", "xtask/python-runtime.mjs", "package-lock.json"];
+const SOURCES = ["src/runtime", "xtask", "package-lock.json"];
 /** The names of files that are for people. No worker needs them. */
 const LEGAL = /(^|\/)(licen[cs]e|notice)/i;
 

@@ -126,12 +126,12 @@ for (const [name, launchBrowser] of Object.entries(BROWSERS)) {
         assert.ok(flood.length < 64_100 && flood.endsWith("left out.\n"), flood.slice(-200));
         await page.evaluate((code) => void program.run(code).then(() => heard.push("a reply")), code.endless);
         // The page goes on meanwhile, and so does another program.
-        await page.evaluate(async () => {
-          const other = await start("javascript");
-          await other.run("1");
-          for (const one of [program, other]) one.terminate();
-        });
+        await page.evaluate(async () => void (await (self.other = await start("javascript")).run("1")));
+        // Only Chromium's driver sees the workers themselves.
+        if (name === "Chromium") assert.ok(page.workers().length >= 2);
+        await page.evaluate(() => [program, other].forEach((one) => one.terminate()));
         assert.deepEqual(await page.evaluate(() => [heard, frames.length]), [[], 0]);
+        if (name === "Chromium") await eventually(() => assert.equal(page.workers().length, 0));
       });
     }
 
