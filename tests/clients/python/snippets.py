@@ -523,4 +523,5 @@ async def main():
     return failed == 0 and count > 0
 
 
-sys.exit(0 if asyncio.run(main()) else 1)
+if __name__ == "__main__":
+    sys.exit(0 if asyncio.run(main()) else 1)

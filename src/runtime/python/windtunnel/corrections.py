@@ -100,6 +100,18 @@ def _(node, source):
             yield first, f"if {entry} is None:\n{indent}{step}continue\n{indent}{source.text(first)}"
 
 
+@_form("'async for' requires .* got coroutine", "watch() and watchall() must be awaited to get the watcher.")
+def _(node, source):
+    if isinstance(node, ast.AsyncFor) and _is_method(node.iter, "watch", "watchall"):
+        yield node.iter, f"await {source.text(node.iter)}"
+
+
+@_form("'str' object has no attribute", "In nats-py, create_key_value() takes the name as bucket=.")
+def _(node, source):
+    if _is_method(node, "create_key_value") and node.args and _is_text(node.args[0]):
+        yield node.args[0], f"bucket={source.text(node.args[0])}"
+
+
 @_form(None, 'In nats-py, the operation of a put is None, not "PUT".')
 def _(node, source):
     match node:

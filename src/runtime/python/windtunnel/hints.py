@@ -8,13 +8,17 @@ from . import corrections, lines, rewrite
 
 # Patterns for the last line of a traceback, each with its advice. `\1` is the pattern's first group.
 _ADVICE = {
+    r"ModuleNotFoundError: .*?'(nats\.(client|jetstream))'":
+        r"\1 belongs to another client library. Programs here use nats-py, which begins with nats.connect().",
     r"ModuleNotFoundError: .*?'([\w.]+)'":
         r"The package \1 is not available here. Programs can use nats-py and Python's standard library.",
-    r"NameError: name '(\w+)'": r"Nothing has defined \1 yet. If an earlier fragment does, run that one first.",
+    r"NameError: name '(\w+)'": r"Nothing has defined \1 yet. If another fragment does, run that one first.",
     r"FileNotFoundError: .*'(.+)'": r"There is no file \1. Drop it on the page, or use the sample model.pkl.",
     r"NoStreamResponseError": "No stream answered. Create one for this subject, or wait for its leader.",
     r"BucketNotFoundError": "This bucket does not exist yet. Create it first.",
+    r"^NotFoundError": "The stream, consumer or message does not exist. Create it first, or check its name.",
     r"NoRespondersError": "No application is subscribed to this subject. Start the one that replies first.",
+    r"'coroutine' object (has no attribute|is not)": "An await is missing: this is not the result yet.",
     r"can't start new thread": "There are no threads here. Use asyncio.create_task() instead.",
     r"asyncio.run\(\) cannot be called|event loop is already running":
         "The event loop is already running here. Use await instead.",

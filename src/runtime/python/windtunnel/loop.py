@@ -11,8 +11,9 @@ import signal
 
 from . import fragment, host, lines, network, twins
 
-# After so many callbacks in one turn, the program is taken to poll, and the world moves on for a while.
+# A program that polls or floods never waits. After this much in one turn, the world moves on for a pause.
 _CALLBACKS_PER_TURN = 5000
+_BYTES_PER_TURN = 2 << 20
 _PAUSE = host.SECOND // 100
 
 
@@ -38,6 +39,7 @@ class Loop(asyncio.BaseEventLoop):
 
     def pump(self):
         """Runs until everything waits. Returns when it next has something to do, in nanoseconds, or None."""
+        limit = self.network.sent + _BYTES_PER_TURN
         for _ in range(_CALLBACKS_PER_TURN):
             if self._frozen:
                 end, future = self._frozen
@@ -48,6 +50,8 @@ class Loop(asyncio.BaseEventLoop):
             next_timer = self._start_due_timers()
             if not self._ready:
                 return next_timer
+            if self.network.sent > limit:
+                break
             handle = self._ready.popleft()
             try:
                 if not handle.cancelled():

@@ -6,6 +6,9 @@ import itertools
 
 from . import fragment, host, lines
 
+# More commands than this in one write all get the line of the first, since a reply has room for few acts.
+_MAX_SOURCES = 10_000
+
 
 class Command(bytes):
     """Bytes that know the user's line that caused them, which is no longer running when they are written."""
@@ -16,8 +19,9 @@ class Command(bytes):
 class Connection(asyncio.Transport):
     """A TCP connection. It has no buffers: the world takes all bytes at once, and delivers them in turns."""
 
-    def __init__(self, number, address, protocol):
+    def __init__(self, network, number, address, protocol):
         super().__init__({"peername": address})
+        self._network = network
         self._number = number
         self._protocol = protocol
         self._is_closing = False
@@ -49,11 +53,14 @@ class Connection(asyncio.Transport):
         self._send(bytes(data), lines.running())
 
     def writelines(self, list_of_data):
+        if len(list_of_data) > _MAX_SOURCES:
+            return self._send(b"".join(list_of_data), getattr(list_of_data[0], "source", None))
         for source, group in itertools.groupby(list_of_data, lambda data: getattr(data, "source", None)):
             self._send(b"".join(group), source)
 
     def _send(self, data, source):
         if data and not self._is_closing:
+            self._network.sent += len(data)
             host.act("bytes", conn=self._number, bytes=data, source=source)
 
     def close(self):
@@ -84,11 +91,13 @@ class Network:
 
     def __init__(self):
         self._connections = []
+        # The number of bytes that they have sent.
+        self.sent = 0
 
     async def connect(self, protocol, hostname, port):
         """Returns a new connection. Raises ConnectionRefusedError if the server is down."""
         number = len(self._connections)
-        connection = Connection(number, (hostname, port), protocol)
+        connection = Connection(self, number, (hostname, port), protocol)
         self._connections.append(connection)
         host.act("open", conn=number, host=str(hostname or "localhost"), port=int(port or 4222))
         try:

@@ -1,0 +1,257 @@
+// Python as a notebook and as a process, turn by turn. The server here only greets. Starting Python is slow,
+// so all tests run their fragments in one program.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { startWorker } from "./support/worker.mjs";
+
+const INFO = 'INFO {"version":"2.15.1","headers":true,"max_payload":1048576}\r\n';
+const SECOND = 1e9;
+const START = { event: "start", seed: 1, unix_ms: Date.UTC(2026, 0, 5, 9), region: "us-east" };
+const CLOSED_PORT = 1;
+
+let [worker, now, fragment] = [undefined, 0, 0];
+
+/** Returns the events with which the server answers an act. */
+function answer({ act, conn, bytes, port }) {
+  const says = (text) => ({ event: "bytes", conn, bytes: btoa(text) });
+  if (act === "open" && port === CLOSED_PORT) return [{ event: "closed", conn }];
+  if (act === "open") return [{ event: "opened", conn }, says(INFO)];
+  return act === "bytes" && atob(bytes).includes("PING\r\n") ? [says("PONG\r\n")] : [];
+}
+
+/** Gives the program an event and ten seconds. Resolves to what it has done. */
+async function send(event) {
+  const [acts, end] = [[], now + 10 * SECOND];
+  let reply;
+  for (let events = [event]; now <= end; ) {
+    reply = await worker.turn(now, ...events);
+    acts.push(...reply.acts);
+    events = reply.acts.flatMap(answer);
+    if (events.length === 0) now = reply.until ?? Infinity;
+  }
+  now = end;
+  const all = (kind) => acts.filter(({ act }) => act === kind);
+  return {
+    output: all("output").map(({ text }) => text).join(""),
+    sent: all("bytes").map(({ bytes, source }) => [source?.line, atob(bytes)]),
+    opened: all("open").map(({ host, port }) => `${host}:${port}`),
+    closed: all("close").length,
+    done: all("done")[0],
+    waits: reply.waits?.line,
+  };
+}
+
+/** Runs a fragment, whose first line is the empty one after the backtick. */
+const run = (code) => send({ event: "run", fragment: ++fragment, code });
+const interrupt = () => send({ event: "interrupt" });
+
+/** Runs a fragment that must end without an error or a hint. */
+async function runToEnd(code) {
+  const result = await run(code);
+  assert.ok(result.done, `it ends, but printed ${result.output}`);
+  assert.deepEqual([result.done.error, result.done.hint], [undefined, undefined]);
+  return result;
+}
+
+before(async () => {
+  worker = await startWorker("python");
+  await worker.turn(0, START);
+});
+after(() => worker.terminate());
+
+test("clocks follow virtual time, and random numbers the seed", async () => {
+  const { output, opened } = await runToEnd(`
+    await asyncio.sleep(2)
+    time.sleep(0.5)
+    print(time.monotonic(), datetime.now(), time.strftime("%H:%M"), loop.time())`);
+  assert.equal(output, "2.5 2026-01-05 09:00:02.500000 09:00 2.5\n");
+  assert.deepEqual(opened, [], "a fragment that does not use nc does not connect");
+
+  async function draw(seed) {
+    await worker.turn(now, { ...START, seed });
+    const numbers = "random.random(), uuid.uuid4(), nats.nuid.NUID().next().decode()";
+    return (await runToEnd(`print(${numbers})`)).output.split(" ");
+  }
+  const [first, other] = [await draw(1), await draw(2)];
+  assert.deepEqual(await draw(1), first);
+  first.forEach((value, index) => assert.notEqual(value, other[index]));
+});
+
+test("fragments share their variables and one connection, and messages know their lines", async () => {
+  const first = await runToEnd(`
+    greeting = b"hi"
+    await nc.publish("a", greeting)
+    await nc.publish("b", greeting)
+    await asyncio.gather(nc.publish("c"))`);
+  assert.deepEqual(first.sent.slice(-3), [
+    [3, "PUB a  2\r\nhi\r\n"],
+    [4, "PUB b  2\r\nhi\r\n"],
+    [5, "PUB c  0\r\n\r\n"],
+  ]);
+  const second = await runToEnd("print(greeting, type(js).__name__, StreamConfig(name='S').name)");
+  assert.equal(second.output, "b'hi' JetStreamContext S\n");
+  assert.deepEqual([first.opened, first.closed, second.opened], [["localhost:4222"], 0, []]);
+  await runToEnd("await nc.close()");
+  assert.equal((await runToEnd("await nc.flush()")).opened.length, 1, "a closed one is replaced");
+});
+
+test("the body of a function runs without its head, and opens files", async () => {
+  await send({ event: "file", name: "order.txt", bytes: btoa("two books") });
+  const { output } = await runToEnd(`
+    count = 0
+    async def add():
+        nonlocal count
+        count += 1
+    await add()
+    print(count, open("order.txt").read(), pickle.load(open("model.pkl", "rb"))["name"])`);
+  assert.equal(output, "1 two books sample\n");
+});
+
+test("addresses, TLS and credentials of a tutorial are accepted", async () => {
+  const { opened, output } = await runToEnd(`
+    context = ssl.create_default_context()
+    context.load_cert_chain("cert.pem", "key.pem")
+    client = NATS()
+    await client.connect("tls://me:secret@example.com:4443", tls=context, user_credentials="me.creds")
+    await client.close()
+    await (await nats.connect(os.environ["NATS_URL"].replace("nats:", "ws:"))).close()`);
+  assert.deepEqual(opened, ["example.com:4443", "localhost:4222"]);
+  assert.match(output, /^[^\n]*no TLS and no authentication[^\n]*\n[^\n]*over TCP.\n$/);
+  const refused = await run(`await asyncio.open_connection("localhost", ${CLOSED_PORT})`);
+  assert.match(refused.done.error.text, /ConnectionRefusedError/);
+});
+
+test("a script runs its event loop from anywhere, and nothing outlives it", async () => {
+  const { output, closed } = await runToEnd(`
+    class Client:
+        def __init__(self):
+            self.loop = asyncio.new_event_loop()
+            self.client = self.loop.run_until_complete(nats.connect())
+        def ping(self):
+            return self.loop.run_until_complete(asyncio.sleep(1, "pong"))
+    async def tick():
+        try:
+            await asyncio.to_thread(time.sleep, 5)
+        finally:
+            print("cancelled")
+    async def work():
+        asyncio.create_task(tick())
+        await asyncio.sleep(1)
+        return "worked"
+    def main():
+        parser = argparse.ArgumentParser()
+        parser.add_argument("--name", default="anna")
+        print(parser.parse_args().name, Client().ping())
+        print(asyncio.run(work()))
+        with asyncio.Runner() as runner:
+            print(runner.run(asyncio.sleep(1, "ran")))
+    if __name__ == "__main__":
+        sys.exit(main())
+    print("not reached")`);
+  assert.equal(output, "anna pong\ncancelled\nworked\nran\n");
+  assert.equal(closed, 1);
+});
+
+test("time.sleep stops all tasks, and a program that polls lets time pass", async () => {
+  const { output } = await runToEnd(`
+    async def other():
+        print("other")
+    asyncio.create_task(other())
+    time.sleep(1)
+    print("slept")
+    polled = asyncio.create_task(asyncio.sleep(0.015))
+    while not polled.done():
+        await asyncio.sleep(0)`);
+  assert.equal(output, "slept\nother\n");
+});
+
+/** Programs that run until they are interrupted: the line at which each waits, and what it prints then. */
+const ENDLESS = {
+  "a top-level await": [3, "finally\nKeyboardInterrupt\n", `
+    try:
+        await asyncio.Future()
+    finally:
+        print("finally")`],
+  "asyncio.run": [4, "finally\ncaught\n", `
+    async def main():
+        try:
+            while True: time.sleep(3)
+        finally:
+            await asyncio.sleep(1)
+            print("finally")
+    try:
+        asyncio.run(main())
+    except KeyboardInterrupt:
+        print("caught")`],
+  "run_forever with a handler": [9, "stopped\n", `
+    async def shut_down():
+        others = asyncio.all_tasks() - {asyncio.current_task()}
+        for task in others:
+            task.cancel()
+        loop.stop()
+    loop = asyncio.get_event_loop()
+    loop.add_signal_handler(signal.SIGINT, lambda: asyncio.create_task(shut_down()))
+    loop.run_forever()
+    loop.close()
+    print("stopped")`],
+  "a handler that exits": [5, "finally\n", `
+    signal.signal(signal.SIGINT, lambda number, frame: sys.exit(0))
+    async def main():
+        try:
+            await asyncio.Event().wait()
+        finally:
+            print("finally")
+    asyncio.run(main())`],
+  "time.sleep": [3, "caught\n", `
+    try:
+        while True: time.sleep(3)
+    except KeyboardInterrupt:
+        print("caught")`],
+  input: [2, "KeyboardInterrupt\n", `
+    input("Press Enter")`],
+};
+
+for (const [name, [line, printed, code]] of Object.entries(ENDLESS)) {
+  test(`an interrupt is like Ctrl+C: ${name}`, async () => {
+    const running = await run(code);
+    assert.deepEqual([running.done, running.waits], [undefined, line]);
+    const { output, done, waits } = await interrupt();
+    assert.deepEqual([output, done.fragment, done.error, waits], [printed, fragment, undefined, undefined]);
+  });
+}
+
+test("a traceback has the user's lines and none of ours", async () => {
+  const { done } = await run("async def main():\n    1 / 0\n\nasyncio.run(main())");
+  const places = done.error.text.split("\n").filter((line) => line.includes("File"));
+  const file = `  File "<fragment ${fragment}>"`;
+  assert.deepEqual(places, [`${file}, line 4, in <module>`, `${file}, line 2, in main`]);
+  assert.match(done.error.text, /^Traceback [^]* {4}1 \/ 0\n[^]*ZeroDivisionError: division by zero\n$/);
+  assert.equal(done.error.line, 2);
+  assert.equal((await run("x = 1\nif x")).done.error.line, 2);
+  const exited = await run("async def end(): sys.exit(3)\nasyncio.run(end())");
+  assert.deepEqual([exited.done.error.text, exited.output], ["SystemExit: 3\n", ""]);
+});
+
+test("what a program lacks is named", async () => {
+  const { error, hint } = (await run("import pandas as pd")).done;
+  assert.equal(error.text, "ModuleNotFoundError: No module named 'pandas'\n");
+  assert.match(hint.text, /^The package pandas is not available/);
+  for (const [code, advice] of [
+    ["await kv.get('a')", /Nothing has defined kv/],
+    ["open('logo.png')", /no file logo.png/],
+    ["os.environ['TOKEN']", /os.environ\['TOKEN'\] =/],
+    ["p = argparse.ArgumentParser(); p.add_argument('subject'); p.parse_args()", /no command line/],
+    ["import threading; threading.Thread(target=print).start()", /no threads/],
+  ]) {
+    assert.match((await run(code)).done.hint.text, advice);
+  }
+  assert.equal((await run("pip install nats-py\nprint(1)")).done.hint.correction, "print(1)");
+});
+
+test("code that starts nothing gets a hint", async () => {
+  const { error, hint } = (await run("async def example(loop):\n    print('started')")).done;
+  assert.equal(error, undefined);
+  assert.match(hint.text, /defines example, but nothing calls it/);
+  assert.equal((await runToEnd(hint.correction)).output, "started\n");
+});
