@@ -6,8 +6,10 @@
 //!
 //! Its parts are the [`Connection`] (reconnecting, subscriptions, inbox), `publish`, `fetch`, `consume`,
 //! `transfer` (backups), `scripts` (buckets and object stores), and the [`Program`] that makes calls by itself.
+//! A user's own code runs in another kind of process: see [`program`].
 
 mod ack;
+pub(crate) mod base64_bytes;
 pub mod behaviour;
 mod call;
 mod check;
@@ -24,6 +26,7 @@ pub mod object;
 mod open_op;
 mod operation;
 mod outcome;
+pub mod program;
 mod programs;
 mod publish;
 mod scripts;
@@ -93,6 +96,8 @@ pub enum Timer {
     Retry(OpId, u64),
     /// A timer of the application's behaviour. The number identifies outdated timers.
     Program(ProgramTimer, u64),
+    /// A user's program acts, or asks for a turn.
+    Turn,
 }
 
 impl Fold for Timer {
@@ -100,7 +105,7 @@ impl Fold for Timer {
         digest.variant(self);
         match self {
             Self::ConnectLate(conn) => digest.word(conn.0),
-            Self::Reconnect => {}
+            Self::Reconnect | Self::Turn => {}
             Self::Late(op, n) | Self::Retry(op, n) => digest.word(op.0 << 32 ^ n),
             Self::Program(alarm, n) => {
                 digest.variant(alarm);
@@ -306,6 +311,7 @@ impl Client {
                 Timer::Reconnect => self.connection.connect(cx),
                 Timer::Late(op, attempt) => self.timed_out(cx, op, attempt),
                 Timer::Retry(op, attempt) => self.retry(cx, op, attempt),
+                Timer::Turn => {}
                 Timer::Program(alarm, n) => {
                     self.events.push_back((cx.cause(), AppEvent::ProgramTimer(alarm, n)));
                 }

@@ -6,6 +6,7 @@ use crate::kernel::{Digest, Fold, ProcId, Span};
 use crate::nats::Subject;
 
 use super::behaviour::{KvAppEvent, Task};
+use super::program::ProgramNote;
 use super::{Answer, Behaviour, Outcome};
 use super::{Call, OpId};
 
@@ -104,6 +105,8 @@ pub enum Note {
         /// Its outcome.
         outcome: Arc<Outcome>,
     },
+    /// An event inside a user's program.
+    Program(ProgramNote),
 }
 
 impl Fold for Note {
@@ -140,6 +143,7 @@ impl Fold for Note {
                 digest.word(task.seq);
                 digest.bytes(answer.payload().as_bytes());
             }
+            Self::Program(note) => note.fold(digest),
             Self::StillWorking { task } => digest.word(task.seq),
             Self::WorkerCrashes { tasks } => digest.word(tasks.len() as u64),
             Self::OpEnded { op, outcome } => {

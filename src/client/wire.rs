@@ -44,6 +44,16 @@ impl Wire {
         }
     }
 
+    /// Returns the server it connects to.
+    pub(super) const fn server(&self) -> ProcId {
+        self.server
+    }
+
+    /// Returns its connection, from its start until a protocol error.
+    pub(super) const fn conn(&self) -> Option<ConnId> {
+        self.conn
+    }
+
     /// Returns whether the server has closed the connection, or it failed to open.
     pub fn is_closed(&self) -> bool {
         self.closed

@@ -89,6 +89,7 @@ pub(crate) fn facts(world: &World) -> Facts {
             .servers()
             .map(|(process, ..)| process)
             .chain(world.clients().map(|(process, ..)| process))
+            .chain(world.programs().map(|(process, ..)| process))
             .map(|process| world.name(process).to_owned())
             .collect(),
         clusters: world.topology().clusters.iter().map(|cluster| cluster.name.clone()).collect(),

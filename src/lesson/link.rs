@@ -12,9 +12,10 @@ use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
+use crate::client::program::ProgramInput;
 use crate::kernel::{LoggedInput, Time};
 use crate::world::what_if::{Change, Run};
-use crate::world::{Input, Topology, TopologyError, World, scenes};
+use crate::world::{Input, Role, Topology, TopologyError, World, scenes};
 
 /// The version of links; this engine also reads the earlier ones, whose digests were computed in another way.
 pub const VERSION: u32 = 3;
@@ -26,6 +27,9 @@ const MAX_JSON_BYTES: usize = 1 << 20;
 const COMPRESSION_LEVEL: u8 = 9;
 /// The maximum number of steps to replay when a link is opened: about a second in a browser.
 const MAX_STEPS: u64 = 200_000;
+
+/// The maximum number of replies of programs in a link. More would hardly fit, and take long to compress.
+const MAX_REPLIES: usize = 2_000;
 
 /// The content of a link.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -161,6 +165,34 @@ impl Link {
     #[must_use]
     pub fn from_start(self, start: u64) -> Self {
         Self { position: start, digest: String::new(), ..self }
+    }
+
+    /// Returns the same link if `decode` accepts it, or it has no program. Else it ends where the first
+    /// program is about to run, and has the code of all programs in place of what they did.
+    #[must_use]
+    pub fn or_only_code(self, decode: fn(&str) -> Result<Self, LinkError>) -> Self {
+        let is_reply = |delta: &InputDelta| delta.2.is_reply();
+        let Some(first) = self.inputs.iter().position(is_reply) else { return self };
+        let replies = self.inputs.iter().filter(|delta| is_reply(delta)).count();
+        if replies <= MAX_REPLIES && decode(&self.encode()).is_ok() {
+            return self;
+        }
+        let mut inputs = self.inputs;
+        let later = inputs.split_off(first);
+        let (mut steps, mut span) = later.first().map_or((0, 0), |reply| (reply.0, reply.1));
+        let mut position = inputs.iter().map(|delta| delta.0).sum::<u64>() + steps;
+        for InputDelta(_, _, mut input) in later {
+            match &mut input {
+                Input::Program { does: ProgramInput::Run { queued, .. }, .. } => *queued = true,
+                Input::AddClient(spec) if spec.role == Role::Program => {}
+                Input::RemoveClient { .. } => {}
+                _ => continue,
+            }
+            // Each of these takes one position.
+            inputs.push(InputDelta(steps, span, input));
+            (steps, span, position) = (1, 0, position + 1);
+        }
+        Self { inputs, position, digest: String::new(), ..self }
     }
 
     /// Returns the same link with a place in a lesson.

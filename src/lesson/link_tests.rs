@@ -112,7 +112,7 @@ fn the_old_links_have_every_kind_of_input() {
         Input::Call { .. } | Input::AddClient(_) | Input::RemoveClient { .. } | Input::Fault(_)
         | Input::SetBehaviour { .. } | Input::SetKnob { .. } | Input::Bytes { .. } | Input::HealAll
         | Input::Read { .. } | Input::Restart { .. } | Input::Resume { .. } | Input::Heal { .. }
-        | Input::MoveClient { .. } | Input::Link { .. } | Input::Grow(_));
+        | Input::MoveClient { .. } | Input::Link { .. } | Input::Grow(_) | Input::Program { .. });
     for kind in FAULTS {
         let mut faults = select!(inputs, Input::Fault(fault) => fault);
         assert!(faults.any(|fault| fault.kind == kind), "no link has {kind:?}");

@@ -35,5 +35,5 @@ pub use base::palette::Token;
 pub use base::traffic_class::{Class, Symbol};
 pub use model::lesson::LessonView;
 pub use model::{LayoutHints, Pace, ViewModel};
-pub use player::command::{LessonCommand, PlayerCommand};
+pub use player::command::{LessonCommand, PlayerCommand, ProgramCommand};
 pub use player::{LONGEST_WAIT_MS, Pacing, Player, Prepared, SavedLesson, Wait, is_talk, pacing};

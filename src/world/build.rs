@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::client::program::UserProgram;
 use crate::client::{Behaviour, Client, ClientConfig, Wire};
 use crate::kernel::{EventId, LinkSpec, ProcId, Sim, Span, Time};
 use crate::server::Server;
@@ -201,11 +202,15 @@ impl World {
             None => self.clusters.iter().filter(|c| **c == index).count() % servers.len().max(1),
         };
         servers.rotate_left(first);
+        let settings = cluster.settings.get(&cluster.servers[first]);
+        let max_payload = settings.cloned().unwrap_or_default().max_payload;
         let node = match spec.role {
-            Role::Wire => {
-                let name = &cluster.servers[first];
-                let settings = cluster.settings.get(name).cloned().unwrap_or_default();
-                Node::Wire(Box::new(Wire::new(servers[0], settings.max_payload)))
+            Role::Wire => Node::Wire(Box::new(Wire::new(servers[0], max_payload))),
+            Role::Program => {
+                let process = ProcId(self.sim.slots().len() as u32);
+                let program =
+                    UserProgram::new(process, &cluster.name, servers.clone(), max_payload);
+                Node::Program(Box::new(program))
             }
             Role::Publisher | Role::Subscriber | Role::Worker | Role::Console => {
                 let name = spec.name.as_str().into();

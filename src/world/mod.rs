@@ -21,10 +21,12 @@ mod sourcing_view;
 mod topology;
 mod view;
 pub mod what_if;
+mod workers;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::client::program::UserProgram;
 use crate::client::{Client, Wire};
 use crate::kernel::{EventId, Machine, ProcId, ProcState, Sim, Span, Time};
 use crate::server::Server;
@@ -39,6 +41,7 @@ pub use topology::{
     ClientSpec, Cluster, ClusterLink, Growth, LinkKind, Role, Setup, Topology, TopologyError,
 };
 pub use view::{Replica, StreamView};
+pub use workers::{Awaited, Gate, WorkerCommand, WorkerId, Workers};
 
 /// An event of a world's trace.
 pub type Event = crate::kernel::Event<Node>;
@@ -146,22 +149,34 @@ impl World {
     pub fn server(&self, process: ProcId) -> Option<&Server> {
         match self.sim.process(process)? {
             Node::Server(server) => Some(server),
-            Node::Client(_) | Node::Wire(_) => None,
+            Node::Client(_) | Node::Wire(_) | Node::Program(_) => None,
         }
     }
     /// Returns a client.
     pub fn client(&self, process: ProcId) -> Option<&Client> {
         match self.sim.process(process)? {
             Node::Client(client) => Some(client),
-            Node::Server(_) | Node::Wire(_) => None,
+            Node::Server(_) | Node::Wire(_) | Node::Program(_) => None,
         }
     }
     /// Returns a connection from outside.
     pub fn wire(&self, process: ProcId) -> Option<&Wire> {
         match self.sim.process(process)? {
             Node::Wire(wire) => Some(wire),
-            Node::Server(_) | Node::Client(_) => None,
+            Node::Server(_) | Node::Client(_) | Node::Program(_) => None,
         }
+    }
+    /// Returns a user's program.
+    pub fn program(&self, process: ProcId) -> Option<&UserProgram> {
+        match self.sim.process(process)? {
+            Node::Program(program) => Some(program),
+            Node::Server(_) | Node::Client(_) | Node::Wire(_) => None,
+        }
+    }
+    /// Returns the user's programs that were not removed.
+    pub fn programs(&self) -> impl Iterator<Item = (ProcId, ProcState, &UserProgram)> {
+        let all = self.processes().filter_map(|(id, state)| Some((id, state, self.program(id)?)));
+        all.filter(|(id, ..)| !self.is_removed(*id))
     }
     /// Returns all servers that were not retired.
     pub fn servers(&self) -> impl Iterator<Item = (ProcId, ProcState, &Server)> {

@@ -1,7 +1,8 @@
-//! A process of a world: a server, a client, or a connection from outside.
+//! A process of a world: a server, a client, a connection from outside, or a user's program.
 
 use std::sync::Arc;
 
+use crate::client::program::{ProgramInput, UserProgram};
 use crate::client::{self, Behaviour, Call, Client, ClientStimulus, Wire};
 use crate::kernel::{
     Context, Digest, Fold, Loss, OneShotFault, Port, ProcId, ProcState, Process, ProcessTypes,
@@ -21,6 +22,8 @@ pub enum Node {
     Client(Box<Client>),
     /// A connection from outside.
     Wire(Box<Wire>),
+    /// A user's program.
+    Program(Box<UserProgram>),
 }
 
 /// An event that a process records in the trace.
@@ -62,6 +65,8 @@ pub enum NodeInput {
     LameDuck,
     /// For a server: replaces its configuration file, which it reloads.
     Configure(Arc<Configure>),
+    /// For a user's program.
+    Program(ProgramInput),
 }
 
 /// A new configuration file for a server.
@@ -127,6 +132,7 @@ impl Fold for NodeInput {
             Self::Configure(new) => {
                 digest.bytes(serde_json::to_string(&new.growth).unwrap_or_default().as_bytes());
             }
+            Self::Program(input) => input.fold(digest),
             Self::Read(n) => digest.word(*n),
             Self::Stop | Self::LameDuck => {}
             Self::Condition(what) => what.fold(digest),
@@ -172,6 +178,7 @@ impl Process for Node {
             Self::Server(server) => server.start(cx),
             Self::Client(client) => client.start(cx),
             Self::Wire(wire) => wire.start(cx),
+            Self::Program(program) => program.start(cx),
         }
     }
 
@@ -180,6 +187,7 @@ impl Process for Node {
             Self::Server(server) => server.crash(now, loss),
             Self::Client(client) => client.crash(),
             Self::Wire(wire) => wire.crash(),
+            Self::Program(program) => program.crash(),
         }
     }
 
@@ -221,13 +229,23 @@ impl Process for Node {
                 }
                 Stimulus::Timer(_) | Stimulus::Input(_) => {}
             },
+            (Self::Program(program), stimulus) => match stimulus {
+                Stimulus::Opened { conn, .. } => program.opened(cx, conn),
+                Stimulus::Closed { conn, reason, .. } => {
+                    program.closed(cx, conn, reason.describe())
+                }
+                Stimulus::Frame { conn, frame: Frame::Server(op) } => program.arrived(cx, conn, op),
+                Stimulus::Timer(_) => program.ring(cx),
+                Stimulus::Input(NodeInput::Program(input)) => program.input(cx, input),
+                Stimulus::Frame { .. } | Stimulus::Input(_) => {}
+            },
         }
     }
 
     fn listens_on(&self, port: Port) -> bool {
         match self {
             Self::Server(server) => server.listens_on(port),
-            Self::Client(_) | Self::Wire(_) => true,
+            Self::Client(_) | Self::Wire(_) | Self::Program(_) => true,
         }
     }
 

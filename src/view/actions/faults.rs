@@ -131,7 +131,8 @@ fn more(names: Names<'_>, entity: &Entity) -> Vec<Action> {
             offered(&menus, &[name(id)], None)
         }
         Entity::App(id) => {
-            offered(&[(MenuTarget::App, world.client(*id).is_some())], &[name(id)], None)
+            let is_app = world.client(*id).is_some() || world.program(*id).is_some();
+            offered(&[(MenuTarget::App, is_app)], &[name(id)], None)
         }
         Entity::Stream { cluster, name } => {
             let replicated = world.stream(*cluster, name).is_some_and(|view| view.group.is_some());

@@ -73,6 +73,14 @@ impl<'a> Names<'a> {
         all.filter(|process| world.server(*process).is_none() && !world.is_removed(*process))
     }
 
+    /// Returns the server that an application is connected to; for a program, that of its first connection.
+    pub fn connected_to(&self, app: ProcId) -> Option<ProcId> {
+        match self.world.client(app) {
+            Some(client) => client.connection().connected_to(),
+            None => self.world.program(app)?.servers().next(),
+        }
+    }
+
     /// Returns the application that subscribes to a subject, for instance to its consumer's inbox.
     pub fn listener(&self, subject: &str) -> Option<ProcId> {
         if subject.is_empty() {

@@ -1,11 +1,12 @@
 //! Sentences for the notes of clients: their calls, the results, their work.
 
 use crate::client::behaviour::describe_changes;
+use crate::client::program::ProgramNote;
 use crate::client::{self, Answer, Behaviour, Call, OpRecord, Outcome, Task};
 use crate::console::TRACES;
 use crate::kernel::{CloseReason, EventKind, ProcId};
 use crate::nats::api::{ApiError, PubAck};
-use crate::view::base::format::{brief, count};
+use crate::view::base::format::{brief, count, short};
 use crate::view::base::names::Names;
 use crate::view::base::traffic_class::{Class, is_error};
 use crate::view::events::message_trace;
@@ -17,6 +18,9 @@ use super::before;
 use super::input::describe_call;
 use super::note::stream_name;
 use super::reply::{error_text, has};
+
+/// The number of characters shown of a printed text.
+const PRINTED: usize = 60;
 
 /// Returns the caption for a note of a client.
 pub(super) fn caption(names: Names<'_>, event: &Event, note: &client::Note) -> Caption {
@@ -49,6 +53,18 @@ pub(super) fn caption(names: Names<'_>, event: &Event, note: &client::Note) -> C
         }
         Note::Received { subject, .. } => {
             out.class(Class::Deliver).process(names, me).text(" receives ").message(subject)
+        }
+        Note::Program(ProgramNote::Sends(source)) => {
+            out.process(names, me).text(&format!(" sends from line {} of its code", source.line))
+        }
+        Note::Program(ProgramNote::Prints(text)) => {
+            out.process(names, me).text(" prints ").code(&short(text.trim(), PRINTED))
+        }
+        Note::Program(ProgramNote::Done { failed: false }) => {
+            out.process(names, me).text(" is at the end of its code")
+        }
+        Note::Program(ProgramNote::Done { failed: true }) => {
+            out.fault().text("The code of ").process(names, me).text(" ends with an error")
         }
         Note::Retried { attempt, .. } => {
             out.fault().process(names, me).text(&format!(" tries again: attempt {attempt}"))

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::client::program::ProgramInput;
 use crate::client::{Activity, Answer, Call, Client, Draft, Task};
 use crate::console::capitalized;
 use crate::jetstream::raft::ElectionBias;
@@ -107,6 +108,7 @@ pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
             let sentence = new.growth.sentence();
             out.text(&if sentence.starts_with("the ") { capitalized(&sentence) } else { sentence })
         }
+        EventKind::Input(NodeInput::Program(input)) => out.process(names, me).text(program_does(input)),
         EventKind::Input(_) => out.process(names, me).text(" gets a command"),
         EventKind::Dialled { to, .. } => out.process(names, me).text(" connects to ").process(names, *to),
         EventKind::Opened { peer, .. } => {
@@ -123,6 +125,16 @@ pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
         _ => out.text("Something happens at ").process(names, me),
     }
     .build()
+}
+
+/// Returns the description of an input for a program, to follow its name.
+pub(super) const fn program_does(input: &ProgramInput) -> &'static str {
+    match input {
+        ProgramInput::Run { .. } => " runs code",
+        ProgramInput::Interrupt => " is interrupted",
+        ProgramInput::End { .. } => " ends",
+        ProgramInput::Reply(_) => " goes on",
+    }
 }
 
 /// Describes a change of a server's machine, or of its chances in the next election.

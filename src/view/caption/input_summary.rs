@@ -6,6 +6,7 @@ use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::Input;
 
 use super::describe_call;
+use super::input::program_does;
 
 /// Returns an input in a few words: "checkout publishes orders.new".
 pub fn describe_input(input: &Input) -> String {
@@ -29,6 +30,7 @@ pub fn describe_input(input: &Input) -> String {
         }
         Input::Bytes { client, .. } => format!("{client} sends bytes"),
         Input::Read { client, .. } => format!("{client} reads"),
+        Input::Program { client, does } => format!("{client}{}", program_does(does)),
         Input::Grow(growth) => growth.sentence(),
         Input::Fault(fault) => fault.sentence(),
         Input::Restart { process } => format!("{process} restarts"),

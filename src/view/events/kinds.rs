@@ -3,10 +3,11 @@
 //! A new event gets a row here and a sentence in `caption`. The matches have no `_` arm, so that none is
 //! forgotten.
 
+use crate::client::program::{ProgramInput, ProgramNote};
 use crate::client::{self, Answer, KvAppEvent, Outcome};
 use crate::kernel::EventKind;
 use crate::server::{self, ConsumerNote, Removal, SourcingNote};
-use crate::world::{Event, Note};
+use crate::world::{Event, NodeInput, Note};
 
 use crate::view::base::traffic_class::is_error;
 use crate::view::model::MarkKind;
@@ -52,6 +53,7 @@ pub(crate) fn of(event: &Event) -> &'static KindInfo {
         EventKind::Dropped { .. } => row!("lost", 40, None),
         EventKind::Retransmitted { .. } => row!("sent again", 10, None),
         EventKind::Timer(_) => row!("timer", 0, None),
+        EventKind::Input(NodeInput::Program(ProgramInput::Reply(_))) => row!("turn", 0, None),
         EventKind::Input(_) => row!("input", 20, step(Input)),
         EventKind::Crashed { .. } => row!("crash", 100, step(Fault)),
         EventKind::Removed => row!("removed", 100, step(Input)),
@@ -190,6 +192,10 @@ fn of_client(note: &client::Note) -> &'static KindInfo {
         Note::WorkEnded { .. } => row!("finished", 91, step(Refused)),
         Note::StillWorking { .. } => row!("in progress", 89, step(Done)),
         Note::WorkerCrashes { .. } => row!("crashed", 92, step(Fault)),
+        Note::Program(ProgramNote::Sends(_)) => row!("line of code", 0, None),
+        Note::Program(ProgramNote::Prints(_)) => row!("printed", 30, None),
+        Note::Program(ProgramNote::Done { failed: false }) => row!("code ended", 88, step(Done)),
+        Note::Program(ProgramNote::Done { failed: true }) => row!("code failed", 88, step(Refused)),
     }
 }
 

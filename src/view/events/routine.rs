@@ -1,16 +1,17 @@
 //! Routine: the events that happen all the time while applications run and nothing goes wrong. They never
 //! replace the result of the user's action in the caption.
 
+use crate::client::program::{ProgramInput, ProgramNote};
 use crate::client::{self, Answer, Behaviour, Call, KvAppEvent, OpId};
 use crate::kernel::{EventKind, ProcId, ProcState};
 use crate::server::{self, ConsumerNote, Removal, SourcingNote};
-use crate::world::{Event, Note, World};
+use crate::world::{Event, NodeInput, Note, World};
 
 use super::kinds::went_wrong;
 
 /// Returns the applications that act again and again without being asked, such as a publisher.
 pub(crate) fn busy_apps(world: &World) -> impl Iterator<Item = ProcId> {
-    world.clients().filter_map(|(process, state, client)| {
+    let apps = world.clients().filter_map(|(process, state, client)| {
         let behaviour = client.program()?.behaviour();
         let acts = match &**behaviour {
             Behaviour::Publisher(_) => true,
@@ -19,7 +20,11 @@ pub(crate) fn busy_apps(world: &World) -> impl Iterator<Item = ProcId> {
         };
         let runs = !matches!(client.activity()?, client::Activity::Off | client::Activity::Done);
         (acts && runs && state == ProcState::Up).then_some(process)
-    })
+    });
+    let programs = world.programs().filter_map(|(process, state, program)| {
+        (state == ProcState::Up && program.is_busy(world.now())).then_some(process)
+    });
+    apps.chain(programs)
 }
 
 /// Returns whether there is such an application.
@@ -42,6 +47,7 @@ pub(crate) fn is_retry(world: &World, by: ProcId, op: OpId) -> bool {
 pub(crate) fn is_routine(world: &World, event: &Event) -> bool {
     match &event.kind {
         EventKind::Sent { .. } | EventKind::Arrived { .. } | EventKind::Timer(_) => true,
+        EventKind::Input(NodeInput::Program(ProgramInput::Reply(_))) => true,
         EventKind::Note(Note::Server(note)) => of_server(note),
         EventKind::Note(Note::Client(note)) => of_client(world, event.place, note),
         _ => false,
@@ -81,6 +87,7 @@ fn of_client(world: &World, by: ProcId, note: &client::Note) -> bool {
         }
         Note::OpStarted { op, .. } => !is_retry(world, by, *op),
         Note::Received { .. } | Note::StillWorking { .. } => true,
+        Note::Program(note) => !matches!(note, ProgramNote::Done { .. }),
         Note::WorkStarted { task, .. } => task.deliveries <= 1,
         Note::WorkEnded { answer, .. } => matches!(answer, Answer::Ack),
         Note::KvAppEvent { event, .. } => matches!(event, KvAppEvent::Reloads),

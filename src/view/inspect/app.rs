@@ -32,7 +32,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     }
     let state = world.sim().state(process);
     let client = world.client(process);
-    let server = client.and_then(|client| client.connection().connected_to());
+    let (server, program) = (names.connected_to(process), world.program(process));
     let is_off = client.and_then(Client::activity) == Some(Activity::Off);
     let mut badges = vec![match (state, is_off) {
         (Some(ProcState::Up), true) => badge("switched off", Token::Muted),
@@ -54,17 +54,19 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
         place: format!("in {}", names.cluster(world.home_of(process).unwrap_or(0))),
         badges,
         shown_as: None,
-        stats: match client.and_then(Client::program) {
-            Some(program) => tally_stats(program.behaviour(), program.counters()),
-            None => vec![
+        stats: match (client.and_then(Client::program), program) {
+            (Some(program), _) => tally_stats(program.behaviour(), program.counters()),
+            (None, Some(program)) => super::program::stats(program),
+            (None, None) => vec![
                 stat("open", client.map_or(0, Client::open_ops)),
                 stat("done", ended(true)),
                 stat("failed", ended(false)),
                 stat("received", grouped(received)),
             ],
         },
-        tabs: match client {
-            Some(client) => vec![
+        tabs: match (client, program) {
+            (_, Some(program)) => vec![super::program::tab(names, program, state?)],
+            (Some(client), None) => vec![
                 behaviour(names, process, client),
                 Some(Tab { name: "Operations", sections: vec![operations(names, client)] }),
                 Some(Tab { name: "Received", sections: vec![messages(names, client)] }),
@@ -73,7 +75,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
             .into_iter()
             .flatten()
             .collect(),
-            None => vec![Tab {
+            (None, None) => vec![Tab {
                 name: "Connection",
                 sections: vec![Section::Note(
                     "A real program, connected from outside the simulation.".to_owned(),
@@ -86,7 +88,8 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
             .chain(switch(world.name(process), client))
             .chain(process_actions(world.name(process), world.short_name(process), state))
             .chain(
-                client.filter(|_| !is_console(names, process)).map(|_| remove(world.name(process))),
+                (program.is_some() || client.is_some() && !is_console(names, process))
+                    .then(|| remove(world.name(process))),
             )
             .collect(),
     })

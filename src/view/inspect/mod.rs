@@ -16,6 +16,7 @@ mod message;
 mod objects;
 mod origins;
 mod parts;
+pub(crate) mod program;
 mod raft_log;
 mod server;
 mod stream;

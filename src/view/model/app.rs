@@ -20,6 +20,8 @@ pub enum AppIcon {
     Console,
     /// A connection from outside: a plug.
     Wire,
+    /// A user's program: angle brackets.
+    Program,
     /// An application that reads its configuration: sliders.
     Config,
     /// A service that sends heartbeats: a heartbeat.

@@ -20,6 +20,7 @@ mod link;
 mod link_sliders;
 mod motion;
 mod playback;
+mod program;
 mod stage;
 mod tape;
 
@@ -50,6 +51,7 @@ pub use link::{LinkKind, LinkLine, LinkState};
 pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS};
 pub use motion::{Motion, Packet, Pulse};
 pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent};
+pub use program::{ProgramState, ProgramView, Programs};
 pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
 pub use tape::{Cell, CellKind, Tape};
 
@@ -88,6 +90,8 @@ pub struct ViewModel {
     pub hover: Option<Entity>,
     /// The lesson panel, if a lesson is played.
     pub lesson: Option<Arc<LessonView>>,
+    /// The user's programs.
+    pub programs: Arc<Programs>,
     /// The seed and the digest of the run.
     pub status: Status,
     /// The text of the live region; a new `serial` means it is to be announced, at most every 500 ms.

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use crate::client::object::File;
+use crate::client::program::Language;
 use crate::kernel::{BranchId, EventId, ProcId, Time};
 use crate::view::base::entity::Entity;
 use crate::view::base::traffic_class::Class;
@@ -62,10 +63,12 @@ pub enum PlayerCommand {
     AddApp(&'static str),
     /// Applies an input to the world. In the past, that begins a new branch.
     ApplyInput(Input),
-    /// Gives the console a file that its lines can name.
+    /// Gives the console and programs a file that they can name.
     AddFile(Arc<File>),
     /// Interrupts the console's latest line.
     Interrupt,
+    /// Runs or stops a user's program.
+    Program(ProgramCommand),
     /// Gives the current lesson a command.
     Lesson(LessonCommand),
     /// Shows or hides a class of traffic, on the stage, in the diagram and as steps.
@@ -125,13 +128,46 @@ impl PlayerCommand {
 
     /// Returns whether it ends going from hop to hop.
     pub(crate) const fn ends_stepping(&self) -> bool {
-        self.is_step() || matches!(self, Self::Play | Self::Toggle | Self::Lesson(_))
+        self.is_step()
+            || matches!(self, Self::Play | Self::Toggle | Self::Lesson(_) | Self::Program(_))
     }
 
     /// Returns whether it goes to the next step or part, or to the previous one.
     pub(crate) const fn is_step(&self) -> bool {
         matches!(self, Self::StepForward | Self::StepBack | Self::NextPart | Self::PreviousPart)
     }
+}
+
+/// A command about a user's program. Code runs only because of one of these, so each must come from a press
+/// of a button.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ProgramCommand {
+    /// Runs code in a new program.
+    New {
+        /// The language.
+        language: Language,
+        /// The name of the cluster in whose region it runs.
+        region: String,
+        /// The code.
+        code: String,
+    },
+    /// Runs code as the next fragment of a program. One that is not alive starts afresh with it.
+    Run {
+        /// The program's name.
+        program: String,
+        /// The code.
+        code: String,
+    },
+    /// Interrupts a program, like Ctrl+C. Ends it if that was done before, or cannot help.
+    Stop {
+        /// The program's name.
+        program: String,
+    },
+    /// Lets a dormant program go on, and plays.
+    Continue {
+        /// The program's name.
+        program: String,
+    },
 }
 
 /// A command to a lesson.

@@ -52,7 +52,7 @@ impl Player {
 
     /// Performs an action at the moment that the user sees, and plays its effects. A `typed` line is
     /// answered at any pace.
-    fn act(&mut self, typed: bool, action: impl FnOnce(&mut Self)) {
+    pub(super) fn act(&mut self, typed: bool, action: impl FnOnce(&mut Self)) {
         let was_playing = self.playback.keeps_playing();
         let (apps, is_still) = (busy_apps(self.world()).count(), self.view.reduced_motion());
         self.playback.prepare_for_input();

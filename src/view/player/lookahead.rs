@@ -34,6 +34,8 @@ const COMMAND_LIMIT: Span = Span::secs(300);
 const NOTICED: Span = Span::secs(20);
 /// The time for a message to get through, however far its way is.
 const ONE_MESSAGE: Span = Span::millis(1_500);
+/// The most turns of programs that are run at once.
+const MOST_TURNS: usize = 1_000;
 /// The number of steps between two checks whether the effects are complete.
 const CHECK_EVERY: u32 = 8;
 
@@ -92,6 +94,10 @@ pub(super) struct Lookahead {
     settled: Option<Cursor>,
     /// True if it has stopped by these, and not for a lesson or a command.
     has_looked_enough: bool,
+    /// The number of inputs at its beginning.
+    inputs: usize,
+    /// True if it must end where it is.
+    is_cut_short: bool,
 }
 
 impl Lookahead {
@@ -99,7 +105,7 @@ impl Lookahead {
     pub(super) fn new(until: Until, playback: &Playback, log_len: usize) -> Self {
         let timeline = playback.timeline();
         let (world, from) = (timeline.world(), timeline.cursor());
-        let last = timeline.inputs().last().map(|logged| &logged.input);
+        let last = timeline.last_action();
         let is_call = until == Until::Effects && matches!(last, Some(Input::Call { .. }));
         let shows_raft = timeline.filter().shows_inner();
         let busy = is_busy(world) || until == Until::Next && shows_raft;
@@ -130,6 +136,8 @@ impl Lookahead {
             calm: None,
             settled: None,
             has_looked_enough: false,
+            inputs: timeline.inputs().len(),
+            is_cut_short: false,
         }
     }
 
@@ -157,10 +165,21 @@ impl Lookahead {
         self.waited_ms += ms;
     }
 
-    /// Runs one slice. Returns true if it has come to where it stops.
+    /// Makes it stop where it is.
+    pub(super) const fn cut_short(&mut self) {
+        self.is_cut_short = true;
+    }
+
+    /// Runs one slice, or until a worker has to reply. Returns true if it has come to where it stops.
     pub(super) fn run_slice(&mut self, playback: &mut Playback) -> bool {
         for _ in 0..SLICE {
-            if self.is_far_enough(playback) || !playback.advance_or_wake() {
+            if self.is_cut_short || self.is_far_enough(playback) {
+                return true;
+            }
+            if playback.waits_for_worker() {
+                return false;
+            }
+            if !playback.advance_or_wake() {
                 return true;
             }
             self.steps = self.steps.saturating_add(1);
@@ -172,12 +191,15 @@ impl Lookahead {
     pub(super) fn finish(self, playback: &mut Playback) -> Outcome {
         let mut moments = playback.stop_recording();
         let is_routine = self.until == Until::Next && self.labels.is_empty();
-        if self.has_looked_enough && is_routine && !self.busy && !self.is_promised {
+        // A worker cannot take its turns back, and a new one takes seconds to start.
+        let can_discard = |after: Cursor| {
+            self.has_looked_enough && !playback.timeline().has_turns_since(after.position)
+        };
+        if is_routine && !self.busy && !self.is_promised && can_discard(self.from) {
             playback.discard_after(self.from);
             return Outcome::Nothing;
         }
-        if let Some(end) =
-            self.settled.or(self.calm).filter(|_| self.has_looked_enough && !is_routine)
+        if let Some(end) = self.settled.or(self.calm).filter(|end| !is_routine && can_discard(*end))
         {
             playback.rest_at(end);
         }
@@ -222,6 +244,15 @@ impl Lookahead {
         if (self.until == Until::LessonWaits || goes_on) && lesson.is_on_branch(timeline) {
             return true;
         }
+        if timeline.inputs().len().saturating_sub(self.inputs) >= MOST_TURNS {
+            return true;
+        }
+        // The programs that it was watching have come to rest.
+        let has_calmed = self.busy
+            && !timeline.filter().shows_inner()
+            && timeline.inputs().len() > self.inputs
+            && timeline.world().programs().next().is_some()
+            && !is_busy(timeline.world());
         self.examine(playback);
         let awaits_effects = self.until != Until::Next || !self.labels.is_empty();
         if awaits_effects && self.settled.is_none() && self.steps.is_multiple_of(CHECK_EVERY) {
@@ -232,15 +263,16 @@ impl Lookahead {
                 true => {
                     self.settled.is_some() && (self.until == Until::Next || now >= self.horizon)
                 }
-                false => self.busy && self.has_routine && now >= self.horizon,
+                false => has_calmed || self.busy && self.has_routine && now >= self.horizon,
             };
         self.has_looked_enough
     }
 
     /// Examines the new moments and inputs: after one that matters, the effects are not complete yet.
     fn examine(&mut self, playback: &Playback) {
-        let (moments, inputs) = (playback.recorded(), playback.timeline().inputs().len());
-        let mut goes_on = inputs > self.examined.1;
+        let (moments, inputs) = (playback.recorded(), playback.timeline().inputs());
+        let mut goes_on =
+            inputs.iter().skip(self.examined.1).any(|logged| !logged.input.is_reply());
         for moment in moments.iter().skip(self.examined.0) {
             if self.until == Until::Next && !self.has_routine && moment.weight() >= SLIGHT {
                 self.has_routine = true;
@@ -252,7 +284,7 @@ impl Lookahead {
                 goes_on |= self.labels.insert(moment.label().to_owned());
             }
         }
-        self.examined = (moments.len(), inputs);
+        self.examined = (moments.len(), inputs.len());
         if goes_on {
             (self.calm, self.settled) = (None, None);
         }
@@ -281,6 +313,7 @@ const fn is_fault(input: &Input) -> bool {
             | Input::MoveClient { .. }
             | Input::SetBehaviour { .. }
             | Input::SetKnob { .. }
+            | Input::Program { .. }
     )
 }
 

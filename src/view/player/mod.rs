@@ -25,6 +25,7 @@ mod navigate;
 mod pacing;
 mod pick;
 mod playback;
+mod programs;
 mod queries;
 mod reach;
 mod replay;
@@ -34,6 +35,7 @@ mod timeline;
 mod under_way;
 mod view_state;
 
+use crate::client::object::Content;
 use crate::client::{Activity, Client};
 use crate::console::LineHistory;
 use crate::world::World;
@@ -76,6 +78,10 @@ pub struct Player {
     /// The lines typed before, on any branch.
     lines: LineHistory,
     notice: Option<String>,
+    /// The files that programs can open.
+    files: Vec<Content>,
+    /// The screen time for which it has waited for the reply of a worker, in milliseconds.
+    silent_ms: f64,
 }
 
 impl Player {
@@ -95,6 +101,8 @@ impl Player {
             divergence: None,
             lines: LineHistory::default(),
             notice: None,
+            files: Vec::new(),
+            silent_ms: 0.0,
         }
     }
 
@@ -149,7 +157,13 @@ impl Player {
             }
             PlayerCommand::AddApp(kind) => self.add_app(kind),
             PlayerCommand::ApplyInput(input) => self.apply_input(input),
-            PlayerCommand::AddFile(file) => playback.add_file(&file),
+            PlayerCommand::AddFile(file) => {
+                playback.add_file(&file);
+                self.files
+                    .retain(|old| !matches!(old, Content::File(old) if old.name == file.name));
+                self.files.push(Content::File(file));
+            }
+            PlayerCommand::Program(command) => self.dispatch_program(command),
             PlayerCommand::Interrupt => self.interrupt(),
             PlayerCommand::Lesson(command) => self.dispatch_lesson(command),
             PlayerCommand::ShowClass(class, shown) => playback.show_class(class, shown),
@@ -180,6 +194,7 @@ impl Player {
     pub fn tick(&mut self, screen_ms: f64) -> bool {
         let ms = if screen_ms.is_finite() { screen_ms.clamp(0.0, LONGEST_TICK_MS) } else { 0.0 };
         self.playback.pass_screen_time(ms);
+        self.pass_silence(ms);
         if let Some((lookahead, _)) = &mut self.lookahead {
             lookahead.pass_screen_time(ms);
         }
@@ -215,11 +230,13 @@ impl Player {
     pub fn view_model(&mut self) -> ViewModel {
         if let Some((lookahead, frozen)) = &self.lookahead {
             let mut model = ViewModel::clone(frozen);
-            model.playback.busy = lookahead.progress(self.world());
+            model.playback.busy =
+                self.worker_progress().or_else(|| lookahead.progress(self.world()));
             return model;
         }
         let mut model = self.view.view_model(&mut self.playback);
         model.notice.clone_from(&self.notice);
+        model.playback.busy = self.worker_progress().or(model.playback.busy);
         if let Some(restore) = &self.restore {
             model.playback.busy = Some(restore.progress(self.world()));
         }
@@ -263,17 +280,28 @@ impl Player {
     }
 
     /// Finishes restoring and looking ahead, so that the user can act. A search for the next thing that
-    /// happens by itself may take long, and is given up.
+    /// happens by itself may take long, and is given up. A lookahead that waits for a worker ends where it is.
     fn finish_pending_work(&mut self) {
         self.playback.file_moments();
         self.playback.forget_condition();
         while self.is_restoring() {
             self.continue_restore();
         }
-        if self.lookahead.as_ref().is_some_and(|(lookahead, _)| lookahead.until() == Until::Next) {
-            self.abandon_lookahead();
+        if let Some((lookahead, _)) = &mut self.lookahead
+            && lookahead.until() == Until::Next
+        {
+            // A worker cannot take its turns back.
+            match self.playback.timeline().has_turns_since(lookahead.start().position) {
+                true => lookahead.cut_short(),
+                false => self.abandon_lookahead(),
+            }
         }
         while self.lookahead.is_some() || self.divergence.is_some() {
+            if let Some((lookahead, _)) = &mut self.lookahead
+                && self.playback.waits_for_worker()
+            {
+                lookahead.cut_short();
+            }
             self.continue_lookahead();
             self.leave_failed_world();
         }

@@ -145,6 +145,14 @@ impl Player {
             Outcome::SwitchedWorld { in_task: true } => self.do_task(),
             Outcome::SwitchedWorld { in_task: false } => self.continue_lesson(),
             Outcome::Moments { moments, to, then } => {
+                let world = playback.timeline().world();
+                if world.programs().next().is_some()
+                    && !is_busy(world)
+                    && !playback.timeline().filter().shows_inner()
+                {
+                    // The code has run to its end, so these highlights are the last, and can be skipped.
+                    playback.keep_playing(false);
+                }
                 playback.add_part(from, to, &moments);
                 let timing = playback.timing().after(first_ms).lingering(then.is_some());
                 playback.start_highlights(from, to, moments, timing);

@@ -11,6 +11,8 @@ use super::moments::{Moment, Reason};
 const IN_LESSON: usize = 5;
 /// … for an action of the user, which is one of them …
 const AFTER_ACTION: usize = 6;
+/// … for a run of their code, which makes many calls …
+const AFTER_RUN: usize = 12;
 /// … and for a message that an application sends by itself.
 const IN_ROUTINE: usize = 4;
 /// The extra weight of a moment that must be told.
@@ -27,8 +29,8 @@ pub(super) fn for_lesson(moments: Vec<Moment>) -> Vec<Moment> {
     heaviest(moments, IN_LESSON)
 }
 
-/// Returns the moments that matter. `busy`: applications run by themselves.
-pub(super) fn effects(moments: &[Moment], busy: bool) -> Vec<Moment> {
+/// Returns the moments that matter. `busy`: applications run by themselves. `is_run`: the user has run code.
+pub(super) fn effects(moments: &[Moment], busy: bool, is_run: bool) -> Vec<Moment> {
     let mut kept: Vec<Moment> = Vec::new();
     let mut works_until = None;
     for moment in moments.iter().filter(|moment| moment.matters(busy)) {
@@ -43,7 +45,7 @@ pub(super) fn effects(moments: &[Moment], busy: bool) -> Vec<Moment> {
         works_until = moment.works_until.or(works_until);
         kept.push(Moment { wanted: moment.wanted || is_action || is_first_work, ..moment.clone() });
     }
-    heaviest(kept, AFTER_ACTION)
+    heaviest(kept, if is_run { AFTER_RUN } else { AFTER_ACTION })
 }
 
 /// Returns the moments of one message. Each `turn` takes another one, so that all applications are seen.

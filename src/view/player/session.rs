@@ -65,14 +65,14 @@ impl Player {
         // Another browser could not load a third-party lesson by its name.
         let is_ours = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
         let place = self.playback.lesson().place(self.playback.timeline()).filter(|_| is_ours);
-        Link::new(scene, self.inputs(), self.world()).in_lesson(place)
+        Link::new(scene, self.inputs(), self.world()).in_lesson(place).or_only_code(Link::decode)
     }
 
     /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
     /// has an address of its own.
     pub fn talk_link(&self, scene: SceneRef) -> Option<Link> {
         let history = self.playback.timeline().history();
-        let link = || Link::new(scene, self.inputs(), history.head());
+        let link = || Link::new(scene, self.inputs(), history.head()).or_only_code(Link::decode);
         self.playthrough().is_none().then(|| link().from_start(history.start_position()))
     }
 
@@ -85,10 +85,11 @@ impl Player {
         // After a reload, a talk goes on.
         if let Some((inputs, left)) = self.playback.interrupted_talk() {
             let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
-            return Some((Link::up_to(scene, inputs, end), left));
+            return Some((Link::up_to(scene, inputs, end).or_only_code(Link::decode_saved), left));
         }
         let head = self.playback.timeline().history().head();
-        Some((Link::new(scene, self.inputs(), head), self.world().position()))
+        let link = Link::new(scene, self.inputs(), head).or_only_code(Link::decode_saved);
+        Some((link, self.world().position()))
     }
 
     /// Creates a player for a recorded session: applies the inputs at their recorded positions and sets the
@@ -216,8 +217,8 @@ impl Player {
         }
         let inputs = &timeline.history().branches().get(branch.0)?.inputs;
         // The lesson knows its scene.
-        let link =
-            Link::up_to(SceneRef::default(), inputs, position).in_lesson(Some(place)).encode();
+        let link = Link::up_to(SceneRef::default(), inputs, position).in_lesson(Some(place));
+        let link = link.or_only_code(Link::decode).encode();
         let (furthest, finished) = play.place();
         let choices = play.chosen_texts();
         Some(SavedLesson { step: play.step(), furthest, finished, choices, link })

@@ -6,11 +6,13 @@ use std::sync::Arc;
 
 use crate::client::object::File;
 use crate::console::Session;
-use crate::kernel::{BranchId, LoggedInput, Time};
+use crate::kernel::{BranchId, LoggedInput, ProcId, Time};
 use crate::view::base::traffic_class::Class;
 use crate::view::events::filter::Filter;
 use crate::view::events::step_index::{Hop, StepIndex};
-use crate::world::{Growth, History, Input, KEYFRAME_INTERVAL, Role, World};
+use crate::world::{
+    Awaited, Gate, Growth, History, Input, KEYFRAME_INTERVAL, Role, WorkerCommand, Workers, World,
+};
 
 use super::highlights::Cursor;
 use super::moments::Moments;
@@ -58,6 +60,8 @@ pub(crate) struct Timeline {
     filter_version: u64,
     /// The branch of a talk that was prepared.
     talk: Option<BranchId>,
+    /// The workers of the programs. While a turn is due, the end of a branch does not move.
+    workers: Workers,
 }
 
 /// Reading.
@@ -74,6 +78,7 @@ impl Timeline {
             filter_version: 0,
             history: History::new(world, interval),
             talk: None,
+            workers: Workers::default(),
         }
     }
 
@@ -114,6 +119,11 @@ impl Timeline {
     pub(super) fn inputs(&self) -> &[LoggedInput<Input>] {
         let branch = self.history.branches().get(self.branch().0);
         branch.map_or(&[], |branch| &branch.inputs)
+    }
+
+    /// Returns the last input of the current branch that is no reply of a worker.
+    pub(super) fn last_action(&self) -> Option<&Input> {
+        self.inputs().iter().map(|logged| &logged.input).rfind(|input| !input.is_reply())
     }
 
     /// Returns the hops and visible events of the current branch.
@@ -167,22 +177,69 @@ impl Timeline {
     }
 }
 
+/// The turns of programs.
+impl Timeline {
+    pub(super) const fn workers(&self) -> &Workers {
+        &self.workers
+    }
+
+    pub(super) const fn workers_mut(&mut self) -> &mut Workers {
+        &mut self.workers
+    }
+
+    /// Ends the workers that this branch does not need, and takes the commands for all of them.
+    pub(super) fn take_worker_commands(&mut self) -> Vec<WorkerCommand> {
+        self.workers.retire(self.history.head());
+        self.workers.take_commands()
+    }
+
+    /// Returns the program whose worker has to reply before the branch goes on, and what that does.
+    pub(super) fn awaited(&self) -> Option<(ProcId, Awaited)> {
+        self.workers.awaited(self.history.head())
+    }
+
+    /// Returns whether the cursor cannot advance before a worker has replied; that is then asked.
+    pub(super) fn waits_for_worker(&mut self) -> bool {
+        self.gate() == Gate::Closed
+    }
+
+    /// Returns whether a program has taken a turn at or after a position of this branch, or is taking one.
+    pub(super) fn has_turns_since(&self, position: u64) -> bool {
+        let mut later = self.inputs().iter().rev().take_while(|logged| logged.position >= position);
+        later.any(|logged| logged.input.is_reply()) || self.awaited().is_some()
+    }
+
+    fn gate(&mut self) -> Gate {
+        if self.at_head() { self.workers.gate(self.history.cursor()) } else { Gate::Open }
+    }
+
+    fn is_turn_due(&self) -> bool {
+        self.at_head() && self.workers.due(self.world()).is_some()
+    }
+}
+
 /// Moving the cursor, and changing branches.
 impl Timeline {
-    /// Returns the time of the next event or recorded input.
+    /// Returns the time of the next event, turn or recorded input.
     pub(super) fn next_at(&mut self) -> Option<Time> {
-        self.history.next_at()
+        if self.is_turn_due() { Some(self.world().now()) } else { self.history.next_at() }
     }
 
     /// Advances by one position. Returns the hop there, if it is a new one; the outer option is none if
-    /// nothing is left to do.
+    /// nothing is left to do, or a worker has to reply first.
     pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
-        self.history.forward().then(|| self.record())
+        match self.gate() {
+            Gate::Open => self.history.forward().then(|| self.record()),
+            Gate::Answered(input) => Some(self.apply_input(input)),
+            Gate::Closed => None,
+        }
     }
 
-    /// Lets time pass up to `at`, but not beyond the next event.
+    /// Lets time pass up to `at`, but not beyond the next event or turn.
     pub(super) fn idle_until(&mut self, at: Time) {
-        self.history.idle_until(at);
+        if !self.is_turn_due() {
+            self.history.idle_until(at);
+        }
     }
 
     /// Goes to a position, at most to the end of the branch.

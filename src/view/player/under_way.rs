@@ -50,6 +50,7 @@ pub(super) fn under_way(world: &World) -> Vec<UnderWay> {
     let mut found = Found { world, busy: is_busy(world), all: Vec::new() };
     found.rivals();
     found.clients();
+    found.programs();
     for stream in world.streams() {
         found.replicas(&stream);
         found.expiry(&stream);
@@ -110,6 +111,13 @@ pub(super) fn are_sourcings_settled(world: &World) -> bool {
     let mut found = Found { world, busy: false, all: Vec::new() };
     found.sourcings();
     is_obstructed(world) || found.all.iter().all(|one| one.due != Due::Soon)
+}
+
+/// Returns whether a user's program goes on by itself, or is about to react to something.
+pub(super) fn are_programs_at_work(world: &World) -> bool {
+    world.programs().any(|(_, state, program)| {
+        state == ProcState::Up && (program.is_busy(world.now()) || program.is_awake(world.now()))
+    })
 }
 
 /// The things under way that were found so far.
@@ -174,6 +182,18 @@ impl Found<'_> {
                     }
                     _ => {}
                 }
+            }
+        }
+    }
+
+    fn programs(&mut self) {
+        let (world, now) = (self.world, self.world.now());
+        for (process, _, program) in world.programs().filter(|one| one.1 == ProcState::Up) {
+            let name = world.name(process);
+            if program.is_stalled(now) {
+                self.add(Due::Blocked, format!("{name} does not go on until you press Run"));
+            } else if program.is_fresh(now) || program.is_awake(now) {
+                self.add(Due::Soon, format!("{name} is running"));
             }
         }
     }

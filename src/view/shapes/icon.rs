@@ -41,6 +41,8 @@ pub enum Icon {
     Prompt,
     /// A plug.
     Plug,
+    /// Angle brackets.
+    Code,
     /// Sliders.
     Sliders,
     /// A heartbeat.
@@ -101,6 +103,7 @@ impl Icon {
                 "M8 5.5a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5M8 1v2M8 13v2M1 8h2M13 8h2M3 3l1.5 1.5M11.5 11.5L13 13M13 3l-1.5 1.5M4.5 11.5L3 13"
             }
             Self::Prompt => "M2 4l4 4-4 4M8 12h6",
+            Self::Code => "M5 4 1 8l4 4M11 4l4 4-4 4M9 3 7 13",
             Self::Plug => "M6 1v4M10 1v4M4 5h8v3a4 4 0 0 1-8 0zM8 12v3",
             Self::Sliders => "M2 4h6M12 4h2M2 8h2M8 8h6M2 12h5M11 12h3M10 2.5v3M6 6.5v3M9 10.5v3",
             Self::Beat => "M1 8h3l2-5 3 10 2-5h4",
@@ -134,6 +137,7 @@ impl Icon {
             AppIcon::Worker => Self::Cog,
             AppIcon::Console => Self::Prompt,
             AppIcon::Wire => Self::Plug,
+            AppIcon::Program => Self::Code,
             AppIcon::Config => Self::Sliders,
             AppIcon::Service => Self::Beat,
             AppIcon::Candidate => Self::Ballot,

@@ -14,10 +14,11 @@ use crate::view::layout::labels::{LabelPlacer, fit, plate};
 use crate::view::layout::{Side, Slots};
 use crate::view::model::caption_builder::inbox;
 use crate::view::model::{
-    Anchor, AppButton, AppIcon, AppPill, Label, Pill, Point, Rect, TextStyle, UpState, WorkRing,
+    Anchor, AppButton, AppIcon, AppPill, Label, Pill, Point, ProgramState, Rect, TextStyle,
+    UpState, WorkRing,
 };
 use crate::view::query::activity;
-use crate::world::{ClientSpec, Role};
+use crate::world::{ClientSpec, Role, World};
 
 use super::{StageContext, up_state};
 
@@ -37,7 +38,7 @@ pub(super) fn places(names: Names<'_>, places: &mut Slots) -> Vec<AppPlace> {
         .filter_map(|process| {
             let cluster = world.cluster_of(process)?;
             let side = match role(names, process) {
-                Role::Publisher => Side::Left,
+                Role::Publisher | Role::Program => Side::Left,
                 Role::Subscriber | Role::Worker => Side::Right,
                 Role::Console | Role::Wire => Side::Middle,
             };
@@ -90,7 +91,8 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Opt
         tone,
     };
     let room = ((right - left) / TextStyle::SmallMono.width("0")) as usize;
-    let does = does(spec, role(view.names, process), client, room);
+    let does = program_does(world, process)
+        .unwrap_or_else(|| does(spec, role(view.names, process), client, room));
     // The end of a subject tells more than its beginning.
     let published =
         spec.and_then(|spec| spec.publishes.as_ref()).filter(|(subject, _)| *subject == does);
@@ -115,7 +117,7 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Opt
             .filter(|label| !low && !label.text.is_empty()),
         state,
         is_off: client.and_then(Client::activity) == Some(Activity::Off),
-        connected_to: client.and_then(|client| client.connection().connected_to()),
+        connected_to: view.names.connected_to(process),
         button,
         mark: mark(view.names, view.faults, process, rect.w)
             .map(|text| on_edge(rect, others, &text)),
@@ -159,6 +161,7 @@ fn icon(names: Names<'_>, process: ProcId, client: Option<&Client>, leads: bool)
             Role::Worker => AppIcon::Worker,
             Role::Console => AppIcon::Console,
             Role::Wire => AppIcon::Wire,
+            Role::Program => AppIcon::Program,
         },
     }
 }
@@ -251,8 +254,21 @@ fn does(spec: Option<&ClientSpec>, role: Role, client: Option<&Client>, room: us
             Role::Worker => "worker",
             Role::Console => "nats",
             Role::Wire => "from outside",
+            Role::Program => "program",
         }
         .to_owned()
+    })
+}
+
+/// Returns the state of a user's program in a few words.
+fn program_does(world: &World, process: ProcId) -> Option<String> {
+    let program = world.program(process)?;
+    Some(match (ProgramState::of(program, world.sim().state(process)?), program.waits()) {
+        (ProgramState::Running, _) if program.is_stalled(world.now()) => {
+            ProgramState::Dormant.label().to_owned()
+        }
+        (ProgramState::Running, Some(source)) => format!("at line {}", source.line),
+        (state, _) => state.label().to_owned(),
     })
 }
 

@@ -6,10 +6,14 @@ use crate::lesson::Autoplay;
 use crate::lesson::index::DEMOS;
 use crate::lesson::link::{Link, SceneRef};
 use crate::view::player::Player;
+use crate::world::Input;
 use crate::world::what_if::Run;
 
 /// The name of a run that has no change.
 const ORIGINAL: &str = "original";
+/// The reason why a run with a user's program is not repeated. Its recorded replies would not fit.
+const HAS_PROGRAM: &str = "It has a program of yours. To see what that does in another situation, step \
+     back and change something there.";
 
 /// A run, with its name and its scene.
 #[derive(Debug, Clone)]
@@ -45,6 +49,9 @@ impl Source {
 
     pub(super) fn of_link(link: &Link) -> Result<Self, String> {
         let run = Arc::new(link.run().map_err(|why| why.to_string())?);
+        if run.inputs.iter().any(|logged| matches!(logged.input, Input::Program { .. })) {
+            return Err(HAS_PROGRAM.to_owned());
+        }
         Ok(Self { name: ORIGINAL.to_owned(), run, scene: link.scene.clone() })
     }
 

@@ -41,6 +41,9 @@ pub(in crate::world) fn apply(world: &mut World, input: &Input) -> Result<EventI
         Input::Read { client, operations } => {
             send_input(world, client, NodeInput::Read(*operations))?
         }
+        Input::Program { client, does } => {
+            send_input(world, client, NodeInput::Program(does.clone()))?
+        }
         Input::Grow(growth) => world.grow(growth)?,
         Input::Fault(fault) => fault.apply(world)?,
         Input::Restart { process } => each(world, process, |world, process| {

@@ -11,7 +11,8 @@ mod validate;
 
 use serde::{Deserialize, Serialize};
 
-use crate::client::{Behaviour, Call};
+use crate::client::program::ProgramInput;
+use crate::client::{Behaviour, Call, base64_bytes};
 use crate::kernel::LinkSpec;
 
 use super::topology::{ClientSpec, Growth};
@@ -81,6 +82,13 @@ pub enum Input {
         /// The number of operations it has read, from the first.
         operations: u64,
     },
+    /// A [`super::Role::Program`] client gets code, is stopped, or gets the reply of its worker.
+    Program {
+        /// The client.
+        client: String,
+        /// The input.
+        does: ProgramInput,
+    },
     /// A crashed process starts again.
     Restart {
         /// The server or client.
@@ -118,20 +126,9 @@ pub enum Input {
     Fault(Fault),
 }
 
-/// Bytes as a string in base64.
-mod base64_bytes {
-    use base64::Engine;
-    use base64::engine::general_purpose::STANDARD;
-    use serde::de::Error;
-    use serde::{Deserialize, Deserializer, Serializer};
-
-    pub(super) fn serialize<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(&STANDARD.encode(bytes))
-    }
-
-    pub(super) fn deserialize<'de, D: Deserializer<'de>>(
-        deserializer: D,
-    ) -> Result<Vec<u8>, D::Error> {
-        STANDARD.decode(String::deserialize(deserializer)?).map_err(D::Error::custom)
+impl Input {
+    /// Returns whether it is the reply of a program's worker, and so no action of the user.
+    pub const fn is_reply(&self) -> bool {
+        matches!(self, Self::Program { does: ProgramInput::Reply(_), .. })
     }
 }

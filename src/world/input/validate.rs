@@ -2,6 +2,7 @@
 //! rejected before anything happens.
 
 use crate::client::Behaviour;
+use crate::client::program::ProgramInput;
 use crate::kernel::{ProcId, ProcState, Span};
 
 use crate::world::{TopologyError, World, limits};
@@ -264,6 +265,23 @@ impl World {
             Input::Bytes { client, .. } | Input::Read { client, .. } => {
                 let process = self.find("client", client)?;
                 of_kind(client, "connection from outside", self.wire(process)).map(|_| ())
+            }
+            Input::Program { client, does } => {
+                let process = self.find("program", client)?;
+                let program = of_kind(client, "program", self.program(process))?;
+                match does {
+                    _ if program.has_ended()
+                        || self.sim.state(process) == Some(ProcState::Down) =>
+                    {
+                        Err(InputError::NotRunning(client.clone()))
+                    }
+                    ProgramInput::Run { language, .. } => {
+                        let fits =
+                            program.fragments().is_empty() || program.language() == *language;
+                        of_kind(client, "program in that language", fits.then_some(()))
+                    }
+                    _ => Ok(()),
+                }
             }
             Input::Grow(growth) => self.grown(growth).map(|_| ()),
             Input::Fault(fault) => fault.check(self),

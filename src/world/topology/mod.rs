@@ -143,6 +143,8 @@ pub enum Role {
     Console,
     /// A connection from outside the simulation, which sends its own bytes.
     Wire,
+    /// A user's program, in Python or JavaScript.
+    Program,
 }
 
 impl fmt::Display for Role {

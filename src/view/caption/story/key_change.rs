@@ -2,7 +2,7 @@
 
 use crate::client::Draft;
 use crate::client::kv::{Op, OpKind, Operation};
-use crate::nats::LAST_SUBJECT_SEQUENCE;
+use crate::nats::{LAST_SUBJECT_SEQUENCE, Message};
 use crate::world::bucket::SubjectKind;
 
 use super::words::Word;
@@ -27,11 +27,24 @@ impl<'a> KeyChange<'a> {
 
     /// Returns the change that a message published by hand makes; none if it is not for a key.
     pub(super) fn of_draft(draft: &'a Draft) -> Option<Self> {
-        let SubjectKind::Key { key, .. } = SubjectKind::of(&draft.subject)? else { return None };
         let header = |name: &str| {
             let found = draft.headers.iter().find(|(other, _)| other == name);
             found.map(|(_, value)| value.as_str())
         };
+        Self::of_publish(&draft.subject, header, draft.text.as_bytes())
+    }
+
+    /// Does the same for a message on the wire.
+    pub(super) fn of_message(message: &'a Message) -> Option<Self> {
+        Self::of_publish(&message.subject, |name| message.header(name), &message.payload)
+    }
+
+    fn of_publish(
+        subject: &'a str,
+        header: impl Fn(&str) -> Option<&'a str>,
+        payload: &'a [u8],
+    ) -> Option<Self> {
+        let SubjectKind::Key { key, .. } = SubjectKind::of(subject)? else { return None };
         let last = header(LAST_SUBJECT_SEQUENCE).and_then(|last| last.parse().ok());
         let act = match (Operation::read(header("KV-Operation"), None), last) {
             (Operation::Delete, _) => OpKind::Delete,
@@ -40,7 +53,7 @@ impl<'a> KeyChange<'a> {
             (_, Some(0)) => OpKind::Create,
             _ => OpKind::Update,
         };
-        let value = Word::Value(draft.text.as_bytes());
+        let value = Word::Value(payload);
         Some(Self { act, key: Word::Code(key), value, last: last.unwrap_or(0) })
     }
 

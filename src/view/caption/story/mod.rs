@@ -3,7 +3,7 @@
 //!
 //! Each kind of event is one match arm that holds its weight, its label and its sentence, as
 //! `label|sentence`: `app` and `call_result` for applications, `server` for streams and their replicas,
-//! `consumer` for consumers and mirrors, `faults`, and `in_flight` for messages on their way. [`story`]
+//! `consumer` for consumers and mirrors, `program`, `faults`, and `in_flight` for messages on their way. [`story`]
 //! picks the most important event of a step, and only that one is put into `words`. Consensus traffic
 //! alone has no story, and a repeated action of an application is told once.
 
@@ -21,6 +21,7 @@ mod in_flight;
 mod key_change;
 mod lost;
 mod nouns;
+mod program;
 mod reconfigured;
 mod server;
 mod stored_twice;
@@ -80,14 +81,14 @@ pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
     let mut best: Option<(Context<'_>, Template<'_>)> = None;
     for event in step.events() {
         let cx = Context { step, event };
-        let found = match &event.kind {
+        let found = program::of_event(&cx).or_else(|| match &event.kind {
             EventKind::Note(Note::Server(note)) => server::of_note(&cx, note),
             EventKind::Note(Note::Client(note)) => app::of_note(&cx, note),
             EventKind::Arrived { sent, .. } => in_flight::arrives(&cx, *sent),
             EventKind::Dropped { sent, .. } => in_flight::lost(&cx, *sent),
             EventKind::Retransmitted { sent, .. } => in_flight::late(&cx, *sent),
             _ => faults::of_event(&cx),
-        };
+        });
         if let Some(template) = found
             // Of equals the first: the later ones follow from it.
             && best.as_ref().is_none_or(|(_, best)| template.weight > best.weight)

@@ -11,6 +11,7 @@ use crate::kernel::{EventKind, ProcId, Span};
 use crate::nats::Message;
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{brief, escaped, list, short, spelled};
+use crate::view::caption::api_name::api_name;
 use crate::view::model::caption_builder::CaptionBuilder;
 use crate::world::bucket::{BucketKind, SubjectKind};
 
@@ -47,6 +48,8 @@ pub(super) enum Word<'a> {
     Error(&'a dyn Display),
     /// The error in an API answer.
     Refusal(&'a Message),
+    /// The readable name of a subject of the JetStream API.
+    Api(&'a str),
     /// The key or object of a subject.
     Name(&'a str),
     /// The names of an object's headers and metadata, and whether it has a description.
@@ -114,6 +117,7 @@ impl Word<'_> {
                 return out.entity(names.placed(&entity), &called);
             }
             Self::Code(code) => return out.code(code),
+            Self::Api(subject) => return out.code(&api_name(subject)),
             Self::Value(value) => return out.code(&escaped(value, VALUE)),
             Self::Error(error) => return out.code(&error.to_string()),
             Self::Refusal(answer) => {

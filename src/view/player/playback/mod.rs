@@ -7,6 +7,7 @@ mod feedback;
 mod highlights;
 mod lesson;
 mod play;
+mod programs;
 mod recompute;
 mod recording;
 mod run;
@@ -93,6 +94,8 @@ pub(crate) struct Playback {
     caption_ms: f64,
     /// The screen time since the last part was made while the clock runs, in milliseconds.
     recording_ms: f64,
+    /// The time that the running clock shows. The world is behind while it waits for a worker.
+    clock: Time,
     /// The condition that the current run waits for.
     awaited: Option<AwaitedCondition>,
     /// The next time at which the console must be polled, even if nothing happens until then.
@@ -127,6 +130,7 @@ impl Playback {
             announced: None,
             caption_ms: 0.0,
             recording_ms: 0.0,
+            clock: Time::ZERO,
             awaited: None,
             wake_at: None,
             recording: None,

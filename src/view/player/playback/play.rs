@@ -1,7 +1,7 @@
 //! Playing and pausing, and playing by the clock: virtual time passes at a fixed rate, and the captions keep
 //! up as well as they can be read.
 
-use crate::kernel::Span;
+use crate::kernel::{Span, Time};
 use crate::view::Pace;
 use crate::view::base::traffic_class::Class;
 use crate::view::player::under_way::goes_on;
@@ -34,7 +34,7 @@ impl Playback {
     }
 
     pub(crate) const fn play_by_clock(&mut self) {
-        self.mode = Mode::Clock;
+        (self.mode, self.clock) = (Mode::Clock, Time::ZERO);
     }
 
     /// Sets whether more highlights follow those that are shown.
@@ -71,20 +71,26 @@ impl Playback {
     pub(crate) fn continue_playing(&mut self, ms: f64) {
         let Pace::Clock { factor } = self.pace else { return self.pause() };
         let nanos = factor.clamp(0.000_1, 100.0) * 1_000_000.0 * ms;
-        let until = self.timeline.world().now() + Span(nanos as u64);
-        for _ in 0..SLICE {
-            if self.timeline.next_at().is_none_or(|next| next > until) {
-                self.timeline.idle_until(until);
-                break;
-            }
-            if let Some(Some(hop)) = self.advance() {
-                self.feedback.pulse(&self.timeline, hop);
-            }
-        }
+        self.clock = self.timeline.world().now() + Span(nanos as u64);
+        self.catch_up_with_clock();
         self.recording_ms += ms;
         if self.recording_ms >= ROUTINE_MS || self.caption_ms >= NEWS_MS && self.has_news() {
             self.recording_ms = 0.0;
             self.file_moments();
+        }
+    }
+
+    /// Advances to the time that the clock shows, for one slice or until a worker has to reply.
+    pub(crate) fn catch_up_with_clock(&mut self) {
+        for _ in 0..SLICE {
+            if self.timeline.next_at().is_none_or(|next| next > self.clock) {
+                return self.timeline.idle_until(self.clock);
+            }
+            match self.advance() {
+                Some(Some(hop)) => self.feedback.pulse(&self.timeline, hop),
+                Some(None) => {}
+                None => return,
+            }
         }
     }
 }

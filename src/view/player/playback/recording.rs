@@ -2,6 +2,7 @@
 //! that is replayed. So every stretch of a branch has its captions.
 
 use crate::client;
+use crate::client::program::ProgramInput;
 use crate::kernel::{EventKind, Span, Time};
 use crate::server::{self, ConsumerNote, Removal};
 use crate::view::base::names::Names;
@@ -73,7 +74,7 @@ impl Playback {
 
     /// Returns those of these moments that are shown. `busy`: applications run by themselves.
     pub(crate) fn pick(&self, moments: &[Moment], busy: bool) -> Vec<Moment> {
-        let effects = pick::effects(moments, busy);
+        let effects = pick::effects(moments, busy, self.follows_run());
         if !effects.is_empty() || !busy {
             return effects;
         }
@@ -166,7 +167,14 @@ impl Playback {
         let mut recent = inputs.take_while(|logged| now < logged.at + LONGEST);
         let mut told = self.timeline.moments().all().iter().rev().take(RECENT);
         told.any(|moment| moment.label() == story.label)
-            && recent.all(|logged| matches!(logged.input, Input::Call { .. }))
+            && recent
+                .all(|logged| matches!(logged.input, Input::Call { .. }) || logged.input.is_reply())
+    }
+
+    /// Returns whether the user's last action was to run code.
+    fn follows_run(&self) -> bool {
+        let action = self.timeline.last_action();
+        matches!(action, Some(Input::Program { does: ProgramInput::Run { .. }, .. }))
     }
 }
 

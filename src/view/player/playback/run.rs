@@ -4,7 +4,7 @@ use crate::client::{Note as ClientNote, OpId};
 use crate::kernel::{EventKind, ProcId, Span, Time};
 use crate::view::events::step_index::Hop;
 use crate::view::model::Busy;
-use crate::view::player::under_way::are_sourcings_settled;
+use crate::view::player::under_way::{are_programs_at_work, are_sourcings_settled};
 use crate::view::query::files;
 use crate::world::{Note, World};
 
@@ -114,6 +114,9 @@ impl Playback {
             {
                 return self.end_run(run);
             }
+            if self.waits_for_worker() {
+                return;
+            }
             match (self.advance(), run.goal) {
                 (None, _) | (Some(Some(_)), Goal::Hop) => return self.end_run(run),
                 (Some(Some(hop)), Goal::OpEnd) if self.ends_an_operation(hop) => {
@@ -134,6 +137,7 @@ impl Playback {
                 self.timeline.at_head()
                     && world.open_ops() == 0
                     && !flies
+                    && !are_programs_at_work(world)
                     && !self.timeline.console().is_running(world)
                     && are_sourcings_settled(world)
             }

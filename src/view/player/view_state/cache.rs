@@ -7,7 +7,9 @@ use crate::view::LayoutHints;
 use crate::view::base::entity::Entity;
 use crate::view::base::traffic_class::Class;
 use crate::view::model::lesson::LessonView;
-use crate::view::model::{Caption, Diagram, Faults, Inspection, Stage, TimelineEvent, WireLine};
+use crate::view::model::{
+    Caption, Diagram, Faults, Inspection, Programs, Stage, TimelineEvent, WireLine,
+};
 use crate::view::player::playback::Standstill;
 
 /// The moment that a part of the picture shows.
@@ -71,6 +73,7 @@ pub(super) struct Cache {
     pub(super) stage: Cached<Arc<Stage>>,
     pub(super) classes: Cached<Vec<(Class, bool)>>,
     pub(super) faults: Cached<Arc<Faults>>,
+    pub(super) programs: Cached<Arc<Programs>>,
     pub(super) diagram: Cached<Arc<Diagram>>,
     pub(super) lesson: Cached<Option<Arc<LessonView>>>,
     pub(super) wire: Cached<Arc<Vec<WireLine>>>,

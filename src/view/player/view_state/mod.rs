@@ -21,7 +21,7 @@ use crate::view::layout::{Layout, Slots};
 use crate::view::model::lesson::LessonView;
 use crate::view::model::{
     Caption, Diagram, Faults, Inspection, LayoutHints, LinkSliders, Motion, Pace, PlaybackView,
-    Stage, Status, ViewModel, WireLine,
+    Programs, Stage, Status, ViewModel, WireLine,
 };
 use crate::view::stage;
 use crate::view::stage::ack_timers;
@@ -164,6 +164,7 @@ impl ViewState {
             classes: self.cache.classes.get(self.sliced_key(timeline), || classes(timeline)),
             inner: timeline.filter().shows_inner(),
             faults: self.faults(timeline),
+            programs: self.programs(timeline),
             selection: self.selection.clone(),
             hover: self.hover.clone(),
             status: Status {
@@ -215,6 +216,17 @@ impl ViewState {
         let key = Key { hover: None, hints: None, ..self.sliced_key(timeline) };
         let (world, selection) = (timeline.world(), self.selection.as_ref());
         self.cache.faults.get(key, || Arc::new(faults::build(world, selection)))
+    }
+
+    fn programs(&mut self, timeline: &Timeline) -> Arc<Programs> {
+        let (world, workers) = (timeline.world(), timeline.workers());
+        let version =
+            world.programs().filter(|(.., program)| workers.may_run(program)).count() as u64;
+        let key = Key { hover: None, hints: None, version, ..self.sliced_key(timeline) };
+        let selection = self.selection.as_ref();
+        self.cache
+            .programs
+            .get(key, || Arc::new(inspect::program::programs(world, workers, selection)))
     }
 
     fn diagram(&mut self, timeline: &Timeline) -> Arc<Diagram> {

@@ -1,0 +1,115 @@
+//! Carries out the acts of a reply, each at its time. A worker is not trusted: acts that make no sense do
+//! nothing, and a flood of them takes many small steps.
+
+use std::sync::Arc;
+
+use crate::client::{Context, Note};
+use crate::kernel::Span;
+
+use super::output::at_most;
+use super::protocol::{Act, ActKind};
+use super::{Failure, Hint, ProgramNote, Reply, Stream, UserProgram};
+
+/// The most bytes that are sent in one step …
+const STEP_BYTES: usize = 32 << 10;
+/// … and the most acts.
+const STEP_ACTS: usize = 256;
+/// The shortest time to a timer. One that is always due would keep time from passing.
+const SOONEST: Span = Span::micros(1);
+/// The most bytes of an error or a hint.
+const MAX_TEXT: usize = 32 << 10;
+/// The most bytes of a host's name (RFC 1035).
+const MAX_HOST: usize = 255;
+
+impl UserProgram {
+    /// Ends the turn that is due with this reply.
+    pub(super) fn accept(&mut self, cx: &mut Context<'_>, reply: &Reply) {
+        let memory = &mut self.memory;
+        if !memory.turns.answer(reply) {
+            return;
+        }
+        memory.until = reply.until.map(|at| at.max(cx.now() + SOONEST));
+        memory.waits = reply.waits;
+        memory.acts.extend(reply.acts.iter().cloned());
+        if let Some(cause) = memory.cause {
+            cx.because(cause);
+        }
+        self.perform(cx);
+    }
+
+    /// Carries out the acts whose time has come, as far as they fit into one step.
+    pub(super) fn perform(&mut self, cx: &mut Context<'_>) {
+        let (now, mut room) = (cx.now(), STEP_BYTES);
+        for _ in 0..STEP_ACTS {
+            let acts = &mut self.memory.acts;
+            let Some(mut act) = acts.pop_front_if(|act| act.at <= now && room > 0) else { break };
+            if let ActKind::Bytes { conn, bytes, source } = &mut act.kind {
+                if bytes.len() > room {
+                    let (conn, source) = (*conn, *source);
+                    let kind = ActKind::Bytes { conn, bytes: bytes.split_off(room), source };
+                    acts.push_front(Act { at: now, kind });
+                }
+                room -= bytes.len();
+            }
+            self.act(cx, act.kind);
+        }
+    }
+
+    fn act(&mut self, cx: &mut Context<'_>, act: ActKind) {
+        let is_ping = |bytes: &[u8]| matches!(bytes, b"PING\r\n" | b"PONG\r\n");
+        if !matches!(&act, ActKind::Bytes { bytes, .. } if is_ping(bytes)) {
+            self.memory.active_at = cx.now();
+        }
+        match act {
+            ActKind::Open { conn, host, port } => {
+                if self.sockets.open(cx, conn, &host)
+                    && !std::mem::replace(&mut self.memory.knows_region, true)
+                {
+                    let (host, region) = (at_most(&host.into(), MAX_HOST), &self.region);
+                    self.output
+                        .note(&format!("{host}:{port} leads to the simulated cluster {region}."));
+                }
+            }
+            ActKind::Bytes { conn, bytes, source } => {
+                let before = cx.cause();
+                if let Some(source) = source {
+                    let line = cx.note(Note::Program(ProgramNote::Sends(source)));
+                    cx.because(line);
+                }
+                self.sockets.send(cx, conn, &bytes);
+                cx.because(before);
+            }
+            ActKind::Close { conn } => self.sockets.close(cx, conn),
+            ActKind::Output { stream, text } => {
+                self.output.push(stream, &text);
+                if stream == Stream::Stdout {
+                    cx.note(Note::Program(ProgramNote::Prints(text)));
+                }
+            }
+            ActKind::Done { fragment, error, hint } => self.end_fragment(cx, fragment, error, hint),
+        }
+    }
+
+    fn end_fragment(
+        &mut self,
+        cx: &mut Context<'_>,
+        number: u32,
+        error: Option<Failure>,
+        hint: Option<Hint>,
+    ) {
+        let index = (number as usize).checked_sub(1).filter(|index| *index < self.memory.begun);
+        let fragment = index.and_then(|index| self.fragments.get_mut(index));
+        let Some(fragment) = fragment.filter(|fragment| !fragment.is_done) else { return };
+        let bounded = |text: &Arc<str>| at_most(text, MAX_TEXT);
+        cx.note(Note::Program(ProgramNote::Done { failed: error.is_some() }));
+        fragment.is_done = true;
+        fragment.error = error.map(|error| Failure { text: bounded(&error.text), ..error });
+        // A correction that is cut short would be wrong.
+        let fits = |code: &Arc<str>| code.len() <= fragment.code.len() + MAX_TEXT;
+        fragment.hint = hint.map(|hint| Hint {
+            text: bounded(&hint.text),
+            correction: hint.correction.filter(fits),
+        });
+        self.begin_fragments();
+    }
+}

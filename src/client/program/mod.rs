@@ -1,0 +1,337 @@
+//! A user's program, in Python or JavaScript, as a process of the simulation.
+//!
+//! Its code runs outside, in a worker. The process collects what reaches it and then asks for a turn; the
+//! worker's reply comes back as an input (see [`protocol`]). So the process has all that can be seen of the
+//! program: its code, connections and output.
+
+mod acts;
+mod input;
+mod output;
+pub mod protocol;
+mod sockets;
+mod turns;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use crate::kernel::{ConnId, EventId, ProcId, Span, Time, TimerId};
+use crate::nats::protocol::ServerOp;
+
+use super::object::Content;
+use super::{Context, Timer};
+use protocol::{Act, Event, Request};
+use sockets::Sockets;
+
+pub use input::{ProgramInput, ProgramNote};
+pub use output::{Output, Piece};
+pub use protocol::{Failure, Hint, Language, Reply, Source, Stream};
+pub use turns::{Turn, Turns};
+
+/// The time for which a program's acts count as effects of the user's last input …
+const FRESH: Span = Span::secs(3);
+/// … and the most turns for which they do.
+const FRESH_TURNS: usize = 300;
+/// The most turns in one chain of causes. An endless conversation would have an endless one.
+const CHAIN: usize = 24;
+/// The time after its last act within which a timer shows that a program still works in the background. The
+/// pings of a client library are further apart (nats-py and nats.js: 2 minutes).
+const LINGERS: Span = Span::secs(15);
+
+/// A piece of code that was run in a program.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Fragment {
+    /// The code.
+    pub code: Arc<str>,
+    /// True once it has ended.
+    pub is_done: bool,
+    /// The error with which it ended.
+    pub error: Option<Failure>,
+    /// Advice about it.
+    pub hint: Option<Hint>,
+    /// The files that came with it.
+    pub files: Arc<[Content]>,
+    /// True if it begins only when the earlier ones have ended.
+    is_queued: bool,
+}
+
+/// The state that a program loses when it ends.
+#[derive(Debug, Clone, Default)]
+struct Memory {
+    turns: Turns,
+    /// The user's events that the worker has not got yet.
+    events: Vec<Event>,
+    /// The number of fragments that have begun.
+    begun: usize,
+    /// The acts whose time has not come yet.
+    acts: VecDeque<Act>,
+    until: Option<Time>,
+    waits: Option<Source>,
+    /// The timer that is set, and its time.
+    alarm: Option<(TimerId, Time)>,
+    /// The first event since the last turn began …
+    woken_by: Option<EventId>,
+    /// … and the cause of that turn.
+    cause: Option<EventId>,
+    /// The user's last input: its event, its time, and the number of turns before it.
+    prompt: Option<(EventId, Time, usize)>,
+    /// The time of its last act, other than a ping.
+    active_at: Time,
+    is_interrupted: bool,
+    /// True once its output has said where addresses lead.
+    knows_region: bool,
+}
+
+/// A user's program.
+#[derive(Debug, Clone)]
+pub struct UserProgram {
+    language: Language,
+    region: Arc<str>,
+    /// The number of its process. Programs that have the same name in turn must not share a seed.
+    process: ProcId,
+    fragments: Vec<Fragment>,
+    output: Output,
+    sockets: Sockets,
+    memory: Memory,
+    has_ended: bool,
+}
+
+/// Reading.
+impl UserProgram {
+    /// Returns its language.
+    pub const fn language(&self) -> Language {
+        self.language
+    }
+    /// Returns its fragments, in order.
+    pub fn fragments(&self) -> &[Fragment] {
+        &self.fragments
+    }
+    /// Returns its output.
+    pub const fn output(&self) -> &Output {
+        &self.output
+    }
+    /// Returns its turns since it last started.
+    pub const fn turns(&self) -> &Turns {
+        &self.memory.turns
+    }
+    /// Returns the user's line that waits.
+    pub const fn waits(&self) -> Option<Source> {
+        self.memory.waits
+    }
+    /// Returns the servers it is connected to, one for each connection.
+    pub fn servers(&self) -> impl Iterator<Item = ProcId> {
+        self.sockets.servers()
+    }
+    /// Returns whether it was ended by [`ProgramInput::End`].
+    pub const fn has_ended(&self) -> bool {
+        self.has_ended
+    }
+    /// Returns whether it was interrupted since its last fragment was run.
+    pub const fn is_interrupted(&self) -> bool {
+        self.memory.is_interrupted
+    }
+    /// Returns whether a fragment has yet to end.
+    pub fn is_running(&self) -> bool {
+        !self.has_ended && self.fragments.iter().any(|fragment| !fragment.is_done)
+    }
+
+    /// Returns whether time has passed without the reply that is due: no worker runs it.
+    pub fn is_stalled(&self, now: Time) -> bool {
+        self.turns().due().is_some_and(|turn| turn.request.at < now)
+    }
+
+    /// Returns whether it has a turn before any time passes.
+    pub fn is_awake(&self, now: Time) -> bool {
+        match self.turns().due() {
+            Some(turn) => turn.request.at >= now,
+            None => self.memory.alarm.is_some_and(|(_, at)| at <= now),
+        }
+    }
+
+    /// Returns whether it goes on by itself. One whose fragments have ended, and whose library only pings,
+    /// does not.
+    pub fn is_busy(&self, now: Time) -> bool {
+        let Memory { until, active_at, acts, .. } = &self.memory;
+        let lingers = until.is_some_and(|at| at <= *active_at + LINGERS);
+        !self.is_stalled(now) && (self.is_running() || lingers || !acts.is_empty())
+    }
+
+    /// Returns whether its acts are still effects of the user's last input.
+    pub fn is_fresh(&self, now: Time) -> bool {
+        let is_recent = |(_, at, turns): (EventId, Time, usize)| {
+            now < at + FRESH && self.turns().count() < turns + FRESH_TURNS
+        };
+        self.is_running() && !self.is_stalled(now) && self.memory.prompt.is_some_and(is_recent)
+    }
+}
+
+/// Reacting to events.
+impl UserProgram {
+    /// Creates a program without code. The servers of its region accept payloads of this many bytes.
+    pub fn new(process: ProcId, region: &str, servers: Vec<ProcId>, max_payload: usize) -> Self {
+        Self {
+            language: Language::default(),
+            region: region.into(),
+            process,
+            fragments: Vec::new(),
+            output: Output::default(),
+            sockets: Sockets::new(servers, max_payload),
+            memory: Memory::default(),
+            has_ended: false,
+        }
+    }
+
+    /// Starts it with its process. After a crash, its fragments run again from the first.
+    pub fn start(&mut self, cx: &mut Context<'_>) {
+        if self.fragments.is_empty() || self.has_ended {
+            return;
+        }
+        self.output.note("The program starts again from its beginning.");
+        for fragment in &mut self.fragments {
+            (fragment.is_done, fragment.error, fragment.hint) = (false, None, None);
+        }
+        self.prompt(cx);
+        self.begin_fragments();
+        self.set_alarm(cx);
+    }
+
+    /// Forgets everything but its code and output when its process crashes.
+    pub fn crash(&mut self) {
+        self.sockets.forget();
+        self.memory = Memory::default();
+    }
+
+    /// Handles a connection that has opened.
+    pub fn opened(&mut self, cx: &mut Context<'_>, conn: ConnId) {
+        self.sockets.opened(cx, conn);
+        self.wake(cx);
+    }
+
+    /// Handles a connection that was closed or refused.
+    pub fn closed(&mut self, cx: &mut Context<'_>, conn: ConnId, why: &'static str) {
+        self.sockets.closed(cx, conn, why);
+        self.wake(cx);
+    }
+
+    /// Handles an operation of a server.
+    pub fn arrived(&mut self, cx: &mut Context<'_>, conn: ConnId, op: ServerOp) {
+        self.sockets.arrived(cx, conn, op);
+        self.wake(cx);
+    }
+
+    /// Handles its timer: goes on with its acts, or asks for a turn.
+    pub fn ring(&mut self, cx: &mut Context<'_>) {
+        if let Some((timer, _)) = self.memory.alarm.take() {
+            // A timer that has waited while the process was frozen may not be the current one.
+            cx.cancel_timer(timer);
+        }
+        if !self.memory.acts.is_empty() {
+            self.perform(cx);
+        } else if self.next_alarm(cx.now()).is_some_and(|at| at <= cx.now()) {
+            self.ask(cx);
+        }
+        self.set_alarm(cx);
+    }
+
+    /// Handles an input.
+    pub fn input(&mut self, cx: &mut Context<'_>, input: ProgramInput) {
+        if self.has_ended {
+            return;
+        }
+        match input {
+            ProgramInput::Run { language, code, files, queued } => {
+                // When it starts again, it must not overtake a fragment that had ended.
+                let is_queued = queued || !self.is_running();
+                let (error, hint, files) = (None, None, files.into());
+                self.fragments.push(Fragment {
+                    code,
+                    is_done: false,
+                    error,
+                    hint,
+                    files,
+                    is_queued,
+                });
+                (self.language, self.memory.is_interrupted) = (language, false);
+                self.prompt(cx);
+                self.begin_fragments();
+            }
+            ProgramInput::Interrupt => {
+                self.memory.is_interrupted = true;
+                self.memory.events.push(Event::Interrupt);
+                self.prompt(cx);
+            }
+            ProgramInput::End { why } => {
+                self.output.note(&why);
+                self.sockets.close_all(cx);
+                self.memory = Memory { alarm: self.memory.alarm, ..Memory::default() };
+                self.has_ended = true;
+            }
+            ProgramInput::Reply(reply) => self.accept(cx, &reply),
+        }
+        self.set_alarm(cx);
+    }
+
+    fn prompt(&mut self, cx: &Context<'_>) {
+        self.memory.prompt = Some((cx.cause(), cx.now(), self.turns().count()));
+    }
+
+    /// Begins the fragments that need not wait any more.
+    fn begin_fragments(&mut self) {
+        let Memory { begun, events, .. } = &mut self.memory;
+        while let Some((earlier, [next, ..])) = self.fragments.split_at_checked(*begun)
+            && (!next.is_queued || earlier.iter().all(|fragment| fragment.is_done))
+        {
+            events.extend(next.files.iter().filter_map(|content| {
+                let Content::File(file) = content else { return None };
+                Some(Event::File { name: file.name.clone(), bytes: file.bytes.clone()? })
+            }));
+            *begun += 1;
+            events.push(Event::Run { fragment: *begun as u32, code: Arc::clone(&next.code) });
+        }
+    }
+
+    /// Prepares a turn for the current event. Others of the same moment come first, and share it.
+    fn wake(&mut self, cx: &mut Context<'_>) {
+        self.memory.woken_by.get_or_insert(cx.cause());
+        self.set_alarm(cx);
+    }
+
+    /// Returns the time at which it acts or asks for a turn next.
+    fn next_alarm(&self, now: Time) -> Option<Time> {
+        let Memory { turns, acts, events, until, .. } = &self.memory;
+        match acts.front() {
+            _ if turns.due().is_some() => None,
+            Some(act) => Some(act.at.max(now)),
+            None if !events.is_empty() || self.sockets.has_events() => Some(now),
+            None => until.map(|at| at.max(now)),
+        }
+    }
+
+    fn set_alarm(&mut self, cx: &mut Context<'_>) {
+        let next = self.next_alarm(cx.now());
+        if next == self.memory.alarm.map(|(_, at)| at) {
+            return;
+        }
+        if let Some((timer, _)) = self.memory.alarm {
+            cx.cancel_timer(timer);
+        }
+        self.memory.alarm = next.map(|at| (cx.set_timer(at.since(cx.now()), Timer::Turn), at));
+    }
+
+    /// Begins a turn.
+    fn ask(&mut self, cx: &mut Context<'_>) {
+        let (count, is_fresh) = (self.turns().count(), self.is_fresh(cx.now()));
+        let mut events = Vec::new();
+        if count == 0 {
+            let seed = cx.rng().next_u64() as u32 ^ self.process.0;
+            let (unix_ms, region) = (Time::UNIX_NS / 1_000_000, Arc::clone(&self.region));
+            events.push(Event::Start { seed, unix_ms, region });
+        }
+        let memory = &mut self.memory;
+        events.append(&mut self.sockets.take_events());
+        events.append(&mut memory.events);
+        let woken_by = memory.woken_by.take().filter(|_| !count.is_multiple_of(CHAIN));
+        let prompt = memory.prompt.filter(|_| is_fresh).map(|(event, ..)| event);
+        memory.cause = prompt.or(woken_by).or(Some(cx.cause()));
+        memory.turns.ask(Request { at: cx.now(), events });
+    }
+}

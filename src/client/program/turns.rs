@@ -1,0 +1,82 @@
+//! The record of a program's turns. A new worker gets the same requests again, and so comes to the same
+//! state.
+
+use std::hash::Hash;
+use std::sync::Arc;
+
+use crate::kernel::{Digest, Fold};
+
+use super::protocol::{Reply, Request};
+
+/// The number of turns in a block that clones share.
+const BLOCK: usize = 64;
+
+/// A turn of a program.
+#[derive(Debug, Clone)]
+pub struct Turn {
+    /// The request.
+    pub request: Arc<Request>,
+    /// The digest of the request and of all turns before it. It differs between kinds of machines.
+    pub lineage: u64,
+    /// The digest of the reply; none while that is due.
+    reply: Option<u64>,
+}
+
+impl Turn {
+    /// Returns whether a reply is the recorded one, or the first.
+    pub fn allows(&self, reply: &Reply) -> bool {
+        self.reply.is_none_or(|recorded| recorded == digest_of(reply))
+    }
+}
+
+/// The turns since a program started. Cheap to clone.
+#[derive(Debug, Clone, Default)]
+pub struct Turns {
+    full: Arc<Vec<Arc<[Turn]>>>,
+    /// The latest turns; empty only if there are none at all.
+    latest: Vec<Turn>,
+}
+
+impl Turns {
+    /// Returns their number, including one whose reply is due.
+    pub fn count(&self) -> usize {
+        self.full.len() * BLOCK + self.latest.len()
+    }
+
+    /// Returns a turn by its index.
+    pub fn get(&self, index: usize) -> Option<&Turn> {
+        match self.full.get(index / BLOCK) {
+            Some(block) => block.get(index % BLOCK),
+            None => self.latest.get(index - self.full.len() * BLOCK),
+        }
+    }
+
+    /// Returns the turn whose reply is due.
+    pub fn due(&self) -> Option<&Turn> {
+        self.latest.last().filter(|turn| turn.reply.is_none())
+    }
+
+    /// Begins a turn.
+    pub(super) fn ask(&mut self, request: Request) {
+        let last = self.latest.last();
+        let mut digest = Digest::new(last.map_or(0, |turn| turn.lineage));
+        digest.word(last.and_then(|turn| turn.reply).unwrap_or(0));
+        request.hash(&mut digest);
+        if self.latest.len() == BLOCK {
+            Arc::make_mut(&mut self.full).push(std::mem::take(&mut self.latest).into());
+        }
+        self.latest.push(Turn { request: Arc::new(request), lineage: digest.value(), reply: None });
+    }
+
+    /// Ends the turn that is due. Returns false if none is.
+    pub(super) fn answer(&mut self, reply: &Reply) -> bool {
+        let due = self.latest.last_mut().filter(|turn| turn.reply.is_none());
+        due.map(|turn| turn.reply = Some(digest_of(reply))).is_some()
+    }
+}
+
+fn digest_of(reply: &Reply) -> u64 {
+    let mut digest = Digest::new(0);
+    reply.fold(&mut digest);
+    digest.value()
+}

@@ -1,0 +1,228 @@
+//! The workers that run the programs of a world, as the engine sees them: which to start, what to send
+//! them, and what they have replied. Whoever owns them carries out the [`WorkerCommand`]s.
+//!
+//! A world can go back, and a worker cannot. So each worker's turns are remembered: while the world asks
+//! the same again, it gets the same replies. Only when it asks something else is the worker replaced, by one
+//! that first gets the world's earlier requests.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use crate::client::program::{Language, ProgramInput, Reply, Turn, UserProgram};
+use crate::kernel::{ProcId, ProcState};
+
+use super::{Input, NodeInput, World};
+
+/// The reason why a program ends whose new worker replies differently.
+const NOT_REPEATABLE: &str = "It was run again up to this moment, and did something else than before. It \
+     may use a clock or random numbers that the simulation does not control, or a file that is missing now.";
+/// The most characters of a worker's error that are shown.
+const MAX_ERROR: usize = 500;
+
+/// The number of a worker, unique among those of one [`Workers`].
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize,
+)]
+pub struct WorkerId(pub u32);
+
+/// A command for the owner of the workers.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[serde(tag = "command", rename_all = "snake_case")]
+pub enum WorkerCommand {
+    /// Starts a worker.
+    Spawn {
+        /// The new worker.
+        worker: WorkerId,
+        /// Its language.
+        language: Language,
+    },
+    /// Sends it a request, which may have to wait until it is ready.
+    Send {
+        /// The worker.
+        worker: WorkerId,
+        /// The request.
+        json: String,
+    },
+    /// Ends it.
+    Terminate {
+        /// The worker.
+        worker: WorkerId,
+    },
+}
+
+/// The next move of a world with programs.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Gate {
+    /// No turn is due: the world may step, and time may pass.
+    Open,
+    /// This input must be applied first: it ends the turn that is due.
+    Answered(Input),
+    /// A worker has yet to reply; until then, nothing may happen.
+    Closed,
+}
+
+/// The work of a worker for which the world waits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Awaited {
+    /// It starts, and takes its first turn.
+    Start,
+    /// It takes the program's earlier turns again; this many of so many are done.
+    Rerun(usize, usize),
+    /// It takes the turn that is due.
+    Turn,
+}
+
+#[derive(Debug)]
+struct Worker {
+    id: WorkerId,
+    language: Language,
+    /// The lineage of each request that it got.
+    sent: Vec<u64>,
+    replies: Vec<Arc<Reply>>,
+    /// The turn that it is taking.
+    taking: Option<Turn>,
+    /// The reason why it takes no more turns.
+    failure: Option<String>,
+}
+
+impl Worker {
+    /// Returns whether its turns and those of a program are the same, as far as both go.
+    fn follows(&self, program: &UserProgram) -> bool {
+        let last = self.sent.len().min(program.turns().count()).checked_sub(1);
+        let lineage = |index| program.turns().get(index).map(|turn| turn.lineage);
+        self.language == program.language()
+            && last.is_none_or(|last| self.sent.get(last).copied() == lineage(last))
+    }
+}
+
+/// The workers of a world's programs.
+#[derive(Debug, Default)]
+pub struct Workers {
+    /// The code that the user has chosen to run. No other is ever sent to a worker.
+    approved: BTreeSet<Arc<str>>,
+    workers: BTreeMap<ProcId, Worker>,
+    spawned: u32,
+    commands: Vec<WorkerCommand>,
+}
+
+impl Workers {
+    /// Allows a fragment of code to run.
+    pub fn approve(&mut self, code: &Arc<str>) {
+        self.approved.insert(Arc::clone(code));
+    }
+
+    /// Returns whether all code of a program may run. If not, the world does not wait for it.
+    pub fn may_run(&self, program: &UserProgram) -> bool {
+        program.fragments().iter().all(|fragment| self.approved.contains(&fragment.code))
+    }
+
+    /// Returns the program whose turn the world must wait for.
+    pub fn due<'a>(&self, world: &'a World) -> Option<(ProcId, &'a UserProgram)> {
+        if self.approved.is_empty() {
+            return None;
+        }
+        // A process that was frozen gets to its reply only after its backlog.
+        let is_answer = |input: &NodeInput| {
+            matches!(input, NodeInput::Program(ProgramInput::Reply(_) | ProgramInput::End { .. }))
+        };
+        world.programs().find_map(|(process, state, program)| {
+            let is_due = state == ProcState::Up
+                && program.turns().due().is_some()
+                && self.may_run(program)
+                && !world.sim().has_queued_input(process, is_answer);
+            is_due.then_some((process, program))
+        })
+    }
+
+    /// Returns what must happen next in a world. If a reply is missing, asks a worker for it.
+    pub fn gate(&mut self, world: &World) -> Gate {
+        let Some((process, program)) = self.due(world) else { return Gate::Open };
+        if self.workers.get(&process).is_none_or(|worker| !worker.follows(program)) {
+            self.spawn(process, program.language());
+        }
+        let Some(worker) = self.workers.get_mut(&process) else { return Gate::Closed };
+        let answer =
+            |does| Gate::Answered(Input::Program { client: world.name(process).into(), does });
+        if let Some(reply) = worker.replies.get(program.turns().count().saturating_sub(1)) {
+            return answer(ProgramInput::Reply(Arc::clone(reply)));
+        }
+        if let Some(why) = &worker.failure {
+            return answer(ProgramInput::End {
+                why: format!("The program has ended. {why}").into(),
+            });
+        }
+        if worker.taking.is_none()
+            && let Some(turn) = program.turns().get(worker.sent.len())
+        {
+            let json = serde_json::to_string(&turn.request).unwrap_or_default();
+            self.commands.push(WorkerCommand::Send { worker: worker.id, json });
+            worker.sent.push(turn.lineage);
+            worker.taking = Some(turn.clone());
+        }
+        Gate::Closed
+    }
+
+    /// Returns the program for whose worker a world waits, and what that does.
+    pub fn awaited(&self, world: &World) -> Option<(ProcId, Awaited)> {
+        let (process, program) = self.due(world)?;
+        let worker = self.workers.get(&process).filter(|worker| worker.taking.is_some())?;
+        let awaited = match (worker.replies.len(), program.turns().count()) {
+            (done, all) if done >= all => return None,
+            (0, _) => Awaited::Start,
+            (done, all) if done + 1 < all => Awaited::Rerun(done, all),
+            _ => Awaited::Turn,
+        };
+        Some((process, awaited))
+    }
+
+    /// Takes the reply of a worker. One that was not asked for is ignored.
+    pub fn replied(&mut self, id: WorkerId, json: &str) {
+        let Some(worker) = self.workers.values_mut().find(|worker| worker.id == id) else { return };
+        let Some(turn) = worker.taking.take() else { return };
+        match Reply::parse(json) {
+            Ok(reply) if turn.allows(&reply) => worker.replies.push(Arc::new(reply)),
+            Ok(_) => self.failed(id, NOT_REPEATABLE),
+            Err(why) => self.failed(id, &why),
+        }
+    }
+
+    /// Gives a worker up. Its program ends at its next turn, with this reason.
+    pub fn failed(&mut self, id: WorkerId, why: &str) {
+        let mut working = self.workers.values_mut().filter(|worker| worker.failure.is_none());
+        if let Some(worker) = working.find(|worker| worker.id == id) {
+            (worker.taking, worker.failure) = (None, Some(why.chars().take(MAX_ERROR).collect()));
+            self.commands.push(WorkerCommand::Terminate { worker: id });
+        }
+    }
+
+    /// Ends the workers whose programs are not alive in this world, which is the furthest of its branch.
+    pub fn retire(&mut self, world: &World) {
+        let is_alive = |process: ProcId| {
+            world.sim().state(process).is_some_and(|state| state != ProcState::Down)
+                && world.program(process).is_some_and(|program| !program.has_ended())
+        };
+        let gone: Vec<ProcId> = self.workers.keys().copied().filter(|id| !is_alive(*id)).collect();
+        gone.into_iter().for_each(|process| self.terminate(process));
+    }
+
+    /// Takes the commands that have to be carried out, in order.
+    pub fn take_commands(&mut self) -> Vec<WorkerCommand> {
+        std::mem::take(&mut self.commands)
+    }
+
+    fn spawn(&mut self, process: ProcId, language: Language) {
+        self.terminate(process);
+        let id = WorkerId(self.spawned);
+        self.spawned += 1;
+        let (sent, replies) = (Vec::new(), Vec::new());
+        let worker = Worker { id, language, sent, replies, taking: None, failure: None };
+        self.workers.insert(process, worker);
+        self.commands.push(WorkerCommand::Spawn { worker: id, language });
+    }
+
+    fn terminate(&mut self, process: ProcId) {
+        if let Some(worker) = self.workers.remove(&process).filter(|one| one.failure.is_none()) {
+            self.commands.push(WorkerCommand::Terminate { worker: worker.id });
+        }
+    }
+}
