@@ -151,6 +151,9 @@ test("a script runs its event loop from anywhere, and nothing outlives it", asyn
     print("not reached")`);
   assert.equal(output, "anna pong\ncancelled\nworked\nran\n");
   assert.equal(closed, 1);
+
+  await runToEnd("nc = NATS()\nasyncio.run(nc.connect())");
+  assert.equal((await runToEnd("await nc.flush()")).closed, 0, "the next fragment gets one that works");
 });
 
 test("time.sleep stops all tasks, and a program that polls lets time pass", async () => {
@@ -233,6 +236,11 @@ test("a traceback has the user's lines and none of ours", async () => {
   assert.deepEqual([exited.done.error.text, exited.output], ["SystemExit: 3\n", ""]);
 });
 
+test("a task that fails in the background is reported at once", async () => {
+  const { output } = await runToEnd("async def fail(): 1 / 0\nasyncio.create_task(fail())");
+  assert.match(output, /^Task exception was never retrieved[^]*ZeroDivisionError/);
+});
+
 test("what a program lacks is named", async () => {
   const { error, hint } = (await run("import pandas as pd")).done;
   assert.equal(error.text, "ModuleNotFoundError: No module named 'pandas'\n");
@@ -247,6 +255,7 @@ test("what a program lacks is named", async () => {
     assert.match((await run(code)).done.hint.text, advice);
   }
   assert.equal((await run("pip install nats-py\nprint(1)")).done.hint.correction, "print(1)");
+  assert.equal((await run("print(\u201cHi\u201d,\u00a01)")).done.hint.correction, 'print("Hi", 1)');
 });
 
 test("code that starts nothing gets a hint", async () => {

@@ -47,8 +47,10 @@ class _Source:
         return tuple(sum(map(len, self._lines[: line - 1])) + column for line, column in ends)
 
     def corrected(self, form):
-        """Returns the code with one form corrected everywhere."""
+        """Returns the code with one form corrected everywhere, or unchanged if that would not be Python."""
         edits = [(self.span(old), new) for node in self.nodes for old, new in form.correct(node, self)]
+        if not edits:
+            return self.code
         code = self.code.encode()
         for (start, end), text in sorted(edits, reverse=True):
             if not text:
@@ -57,6 +59,11 @@ class _Source:
                 if code[end : end + 1] == b")":
                     start = re.search(rb"(,\s*)?\Z", code[:start]).start()
             code = code[:start] + text.encode() + code[end:]
+        try:
+            parse(code.decode())
+        except (SyntaxError, UnicodeError):
+            # One edit was inside another.
+            return self.code
         return code.decode()
 
 
@@ -207,14 +214,15 @@ def correction(code, error):
     Other known forms in the code are corrected too, since they would fail next.
     """
     causes = [form for form in _FORMS if form.error and re.search(form.error, error)]
-    if not any(_Source(code).corrected(form) != code for form in causes):
+    source = _Source(code)
+    if all(source.corrected(form) == code for form in causes):
         return None
     sentences = []
     for form in causes + [form for form in _FORMS if form not in causes]:
-        if (corrected := _Source(code).corrected(form)) != code:
-            code = corrected
+        if (corrected := source.corrected(form)) != source.code:
+            source = _Source(corrected)
             sentences.append(form.sentence)
-    return " ".join(sentences), code
+    return " ".join(sentences), source.code
 
 
 def silent_failures(code):

@@ -3,6 +3,7 @@
 import ast
 import re
 import traceback
+import warnings
 
 from . import corrections, lines, rewrite
 
@@ -27,11 +28,14 @@ _NO_ARGUMENTS = 'A program has no command line here. Set one in its first line: 
 _NO_VARIABLE = 'This environment variable is not set. Set it in the first line: os.environ[{}] = "..."'
 _NO_SHELL = "This line is for a shell, not for Python. Remove it: nats-py is already installed."
 _SHELL_LINE = re.compile(r"^[$!% ]*(pip3?|python3? -m pip|uv) (install|add) .*\n?", re.MULTILINE)
+_TYPESET = "The article's layout has changed some quotes or spaces. Python needs the plain ones."
+_PLAIN = str.maketrans("\u2018\u2019\u201c\u201d\u00a0", "''\"\" ", "\u200b")
 _DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
 
 
 def install():
     """Leaves our frames out of all tracebacks, also those that the program prints or logs."""
+    warnings.filterwarnings("ignore", module=__package__)
     format_frame = traceback.StackSummary.format_frame_summary
 
     def format_unless_ours(self, frame, **options):
@@ -62,6 +66,8 @@ def for_error(error, fragment):
     if isinstance(error, SyntaxError):
         if _SHELL_LINE.match(error.text or ""):
             return {"text": _NO_SHELL, "correction": _SHELL_LINE.sub("", fragment.code)}
+        if "character" in last_line and (plain := fragment.code.translate(_PLAIN)) != fragment.code:
+            return {"text": _TYPESET, "correction": plain}
         return None
     if isinstance(error, SystemExit) and any(name.endswith("argparse.py") for name in files):
         return {"text": _NO_ARGUMENTS}

@@ -58,6 +58,8 @@ class Loop(asyncio.BaseEventLoop):
                     handle._run()
             except (SystemExit, KeyboardInterrupt) as error:
                 self._on_exit(error, handle.get_context().get(fragment.current))
+            # A traceback keeps this frame. It must not keep a failed task, which is logged when freed.
+            del handle
         return host.now() + _PAUSE
 
     def _start_due_timers(self):
@@ -133,5 +135,6 @@ class Loop(asyncio.BaseEventLoop):
     def install(self):
         """Takes the place of Pyodide's loop, and of every loop that the program asks for."""
         asyncio._set_running_loop(self)
-        asyncio.new_event_loop = asyncio.events.new_event_loop = lambda: self
-        asyncio.set_event_loop = asyncio.events.set_event_loop = lambda loop: None
+        asyncio.events._set_event_loop_policy(None)
+        policy = asyncio.events._BaseDefaultEventLoopPolicy
+        policy.get_event_loop = policy.new_event_loop = lambda _policy: self

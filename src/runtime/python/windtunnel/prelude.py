@@ -76,6 +76,11 @@ def _imported(name, source):
     return next((value for value in found if isinstance(value, type)), None)
 
 
+def _has_died(value):
+    """Returns whether a value is a client that has ended with its script, without being closed."""
+    return isinstance(value, nats.NATS) and value.is_connected and value._reading_task.done()
+
+
 class Prelude:
     """Fills the gaps in the variables of one program."""
 
@@ -98,12 +103,14 @@ class Prelude:
                 self._variables[name] = value
 
     def _is_stale(self, name):
-        value, connection = self._provided.get(name, (None, None))
-        return connection and value is self._variables[name] and connection.is_closed
+        value = self._variables[name]
+        provided, connection = self._provided.get(name, (None, None))
+        is_closed = connection and value is provided and connection.is_closed
+        return is_closed or _has_died(getattr(value, "_nc", value))
 
     async def _connection(self):
         own = self._variables.get("nc")
-        if isinstance(own, nats.NATS) and own.is_connected:
+        if isinstance(own, nats.NATS) and own.is_connected and not _has_died(own):
             return own
         task = self._connecting
         if not task or (task.done() and (task.exception() or task.result().is_closed)):

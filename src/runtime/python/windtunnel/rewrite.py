@@ -6,6 +6,7 @@ whether `f` has a twin is decided when it is called.
 
 import ast
 import copy
+import warnings
 
 from . import blocking, twins
 
@@ -17,9 +18,10 @@ _FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 _SCOPES = (*_FUNCTIONS, ast.ClassDef, ast.Lambda, ast.GeneratorExp)
 
 
-def parse(code, filename="<fragment>"):
-    """Returns the syntax tree of a fragment. Raises SyntaxError."""
-    return compile(code, filename, "exec", ast.PyCF_ONLY_AST | ast.PyCF_ALLOW_TOP_LEVEL_AWAIT)
+def parse(code):
+    """Returns the syntax tree of a fragment that was compiled before, and does not repeat its warnings."""
+    with warnings.catch_warnings(action="ignore"):
+        return ast.parse(code)
 
 
 def called_name(node):
@@ -52,7 +54,7 @@ class Rewriter(ast.NodeTransformer):
 
     def compile(self, code, filename):
         """Returns a code object, which gives a coroutine if it awaits. Raises SyntaxError."""
-        tree = parse(code, filename)
+        tree = ast.parse(code, filename)
         _make_nonlocals_global(tree)
         self._find_blocking(tree)
         self._awaited = self._blocking
