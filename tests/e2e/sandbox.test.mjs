@@ -144,6 +144,15 @@ for (const [name, launchBrowser] of Object.entries(BROWSERS)) {
       assert.equal(seeded, "0.6270739405881613 1970-01-01T00:00:02.000Z\n");
     });
 
+    test("streams take the same microtasks in each browser, so that acts have the same order", async () => {
+      await begin("javascript");
+      const code = `let ticks = 0;
+        (async () => { while (++ticks < 999) await null })();
+        const pull = (stream) => (ticks < 20 ? stream.enqueue(ticks) : stream.close());
+        for await (const tick of new ReadableStream({ pull })) process.stdout.write(tick + " ");`;
+      assert.equal(await run(code), "2 3 4 7 10 13 16 19 ");
+    });
+
     test("a program that takes over the worker's port is ended", async () => {
       await begin("javascript");
       const code = `const { postMessage } = MessagePort.prototype;

@@ -158,6 +158,7 @@ test("files can be read, and output is formatted and bounded", async (t) => {
     console.log("%s!", await fs.promises.readFile("./a.txt", "utf8"), { a: [new Map([[1, "b"]])] });
     console.log(fs.readFileSync("a.txt"), Buffer.from("hi").toString("hex"), fs.existsSync("model.pkl"));`);
   assert.equal(output, "hi! { a: [ Map(1) { 1 => 'b' } ] }\n<Buffer 68 69> 6869 true\n");
+  assert.match((await run('fs.readFileSync("b.txt")')).done.hint.text, /^There is no file b.txt/);
   const flood = await run('for (let i = 0; i < 9000; i++) console.log("ä".repeat(50));');
   assert.ok(Buffer.byteLength(flood.output) < 64_100);
   assert.match(flood.output, /left out.\n$/);

@@ -43,9 +43,9 @@ export function installErrors() {
   Error.stackTraceLimit = 100;
   Object.defineProperty(Error.prototype, inspect.custom, {
     value(depth, options) {
-      const { name: _name, message: _message, ...fields } = this;
+      const { name: _name, message: _message, stack: _stack, ...fields } = this;
       const hasFields = depth >= 0 && Object.keys(fields).length > 0;
-      return describe(this) + (hasFields ? ` ${inspect(fields, { ...options, depth: depth - 1 })}` : "");
+      return describe(this) + (hasFields ? ` ${inspect(fields, { ...options, depth })}` : "");
     },
   });
 }

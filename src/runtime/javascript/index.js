@@ -1,5 +1,6 @@
 // JavaScript as a language of the worker (see ../worker.js): a process like Node's, on virtual time.
 
+import { ReadableStream, TransformStream, WritableStream } from "web-streams-polyfill";
 import { installConsole } from "./console.js";
 import { describe, installErrors } from "./errors.js";
 import { Loop } from "./loop.js";
@@ -99,6 +100,8 @@ class Program {
 export async function load(_files, host) {
   const { now } = Date;
   Date.now = () => Math.floor(now());
+  // The object store uses streams. Browsers' own take different numbers of microtasks, which reorders acts.
+  Object.assign(globalThis, { ReadableStream, TransformStream, WritableStream });
   installErrors();
   installDigest();
   return new Program(host);

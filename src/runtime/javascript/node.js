@@ -7,12 +7,17 @@ import { bytesOf } from "./sockets.js";
 
 /** The size of the sample `model.pkl`: three chunks of an object store. */
 const SAMPLE_SIZE = 300_000;
+/** The sample `logo.png`, which the page's own code samples open: one pixel, as base64. */
+const LOGO = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
 
 const basename = (path) => String(path).split("/").at(-1);
 
 /** Returns the files that every program has, by their names. */
 export function sampleFiles() {
-  return new Map([["model.pkl", new Uint8Array(SAMPLE_SIZE).map((_, index) => index % 251)]]);
+  return new Map([
+    ["model.pkl", new Uint8Array(SAMPLE_SIZE).map((_, index) => index % 251)],
+    ["logo.png", Buffer.from(LOGO, "base64")],
+  ]);
 }
 
 /** Returns the module `fs` for a map of files. There are no folders: only a path's last part counts. */

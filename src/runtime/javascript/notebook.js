@@ -26,6 +26,17 @@ function syntaxFailure({ message, pos, loc: { line, column } }, code, fragment) 
   };
 }
 
+/** Returns the hint for an error that a newcomer often meets. The older client has only a code for some. */
+function errorHint(error) {
+  if (error?.code === "ENOENT") {
+    return { text: `There is no file ${error.path}. Drop it on the page, or use the sample model.pkl.` };
+  }
+  if (error?.code === "503" || error?.cause?.name === "NoResponders") {
+    return { text: "Nothing listens on this subject. Create its stream, or start the one that replies." };
+  }
+  return undefined;
+}
+
 /** Returns the hint for code that defines a function and never calls it. */
 function idleHint({ name, parameters }, code) {
   const text = `This code defines ${name}, but does not call it.`;
@@ -73,7 +84,7 @@ export class Notebook {
     } catch (error) {
       if (!compiled && error.loc) return syntaxFailure(error, code, fragment);
       const line = placesOf(error).find((place) => place.fragment === fragment)?.line;
-      return { error: { text: `${describe(error)}\n`, line } };
+      return { error: { text: `${describe(error)}\n`, line }, hint: errorHint(error) };
     }
   }
 
