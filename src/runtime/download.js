@@ -11,7 +11,8 @@ const downloads = new Map();
 /** Returns the bytes of a file, and calls `onBytes(count)` as they arrive. Errors are for the user. */
 async function fetchFile({ name, url, size }, onBytes) {
   const controller = new AbortController();
-  const parts = [];
+  const bytes = new Uint8Array(size);
+  let received = 0;
   let response, stallTimer;
 
   function expectProgress() {
@@ -24,7 +25,8 @@ async function fetchFile({ name, url, size }, onBytes) {
     response = await fetch(new URL(url, import.meta.url), { signal: controller.signal });
     const reader = response.body.getReader();
     for (let part; response.ok && !(part = await reader.read()).done; expectProgress()) {
-      parts.push(part.value);
+      if (received + part.value.length <= size) bytes.set(part.value, received);
+      received += part.value.length;
       onBytes(part.value.length);
     }
   } catch {
@@ -38,9 +40,8 @@ async function fetchFile({ name, url, size }, onBytes) {
         "without Node, or its folder programs was not uploaded completely.",
     );
   }
-  const bytes = await new Blob(parts).arrayBuffer();
-  if (bytes.byteLength !== size) throw new Error("The site has been updated. Reload the page.");
-  return bytes;
+  if (received !== size) throw new Error("The site has been updated. Reload the page.");
+  return bytes.buffer;
 }
 
 function startDownload(language) {
