@@ -38,7 +38,7 @@ enum Command {
     Reply { worker: WorkerId, json: String },
     /// Says that a worker has broken down.
     Fail { worker: WorkerId, why: String },
-    /// Enters a line at the console, such as `fault kill n1`.
+    /// Enters a line at the console, such as `fault crash n1`.
     Enter { line: String },
     /// Applies an input.
     Input { input: Input },

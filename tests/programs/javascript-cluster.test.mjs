@@ -1,0 +1,44 @@
+// Both JavaScript clients against the engine: buckets, a server that dies, and the same world in every run.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Scene } from "./support/scene.mjs";
+
+const BUCKETS = {
+  "the current client": `const kv = await new Kvm(nc).create("settings", { replicas: 3 });
+    const store = await new Objm(nc).create("models");`,
+  "version 2": `const kv = await nc.jetstream().views.kv("settings", { replicas: 3 });
+    const store = await js.views.os("models");`,
+};
+
+/** Uses the buckets, and goes on after the death of the program's server. Resolves to the world's digest. */
+async function play(t, buckets) {
+  const scene = new Scene("empty");
+  t.after(() => scene.close());
+  const program = await scene.start("javascript");
+
+  async function outputOf(code) {
+    const { done, error, stdout } = await scene.run(program, code);
+    assert.deepEqual([done, error], [true, null]);
+    return stdout;
+  }
+
+  await outputOf(buckets);
+  const size = await outputOf(`await kv.put("colour", "red");
+    await store.putBlob({ name: "model" }, require("fs").readFileSync("model.pkl"));
+    console.log((await store.getBlob("model")).length);`);
+  assert.equal(size, "300000\n");
+
+  const server = (await outputOf("console.log(nc.info.server_name)")).trim();
+  await scene.command({ do: "enter", line: `fault crash ${server}` });
+  const after = await outputOf(`await delay(15_000);
+    console.log(nc.info.server_name !== "${server}", (await kv.get("colour")).string());`);
+  assert.equal(after, "true red\n");
+  return (await scene.command({ do: "look" })).digest;
+}
+
+for (const [client, buckets] of Object.entries(BUCKETS)) {
+  test(`${client} uses buckets and outlives its server, alike in every run`, async (t) => {
+    assert.equal(await play(t, buckets), await play(t, buckets));
+  });
+}
