@@ -55,7 +55,7 @@ export type WindTunnelEventMap = {
  *
  * - `lesson`, `scene`, `demo`, `link` or `src` (a Markdown file of your own): what it shows.
  * - `theme`: `light` or `dark`. Without it, the frame follows the page.
- * - `panels`: `none`, or some of `results,sequence,wire,console,legend`.
+ * - `panels`: `none`, or some of `results,sequence,wire,console,program,legend`.
  * - `start="auto"` loads the engine at once, and `present="1"` opens the mode for talks.
  * - `tick` shows a tick below the lesson when it is completed, which the learner's browser remembers.
  * - `title`: the frame's name for screen readers.

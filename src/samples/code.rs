@@ -56,6 +56,11 @@ impl Code {
         self.call.title
     }
 
+    /// Returns the region where it is made, if the world has several.
+    pub fn region(&self) -> Option<&str> {
+        self.region.as_deref()
+    }
+
     /// Returns the call in a language, in lines that fit beside a lesson.
     pub fn text(&self, language: Language) -> String {
         self.text_within(language, WIDTH)

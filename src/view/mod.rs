@@ -6,7 +6,7 @@
 //! ever flows back into the engine.
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
-//! `camera`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
+//! `camera`, `editing`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
 //! `inspect`, `lesson_panel`, `results`, `player`, `what_if`, `embed`, `write`, `host`.
 
 pub mod actions;
@@ -14,6 +14,7 @@ pub mod base;
 pub mod camera;
 pub mod caption;
 pub mod diagram;
+pub mod editing;
 pub mod embed;
 pub mod events;
 pub mod host;

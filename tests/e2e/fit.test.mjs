@@ -173,7 +173,7 @@ journey("a demonstration fits both frames, and its button Next covers nothing", 
 
 journey("a scene fits both frames, with its menus and the drawer", async (page) => {
   await assertFits(page, "on arrival", ".first-step .btn", ".playback .round", ".drawer__tabs button");
-  for (const tab of ["Results", "Sequence", "Wire", "Legend", "Console"]) {
+  for (const tab of ["Results", "Sequence", "Wire", "Legend", "Program", "Console"]) {
     await openTab(page, tab);
     await assertFits(page, tab, ".drawer__panel", ".drawer__tabs button", ".playback .round");
   }

@@ -6,6 +6,7 @@ pub(crate) mod download;
 pub(crate) mod fetch;
 pub(crate) mod focus;
 pub(crate) mod host;
+pub(crate) mod programs;
 pub(crate) mod read_file;
 pub(crate) mod screen;
 pub(crate) mod theme;

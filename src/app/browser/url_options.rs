@@ -1,4 +1,4 @@
-//! The options in the address: `?write`, `?panels=wire,console`,
+//! The options in the address: `?write`, `?panels=wire,console`, `?tab=program`,
 //! `?scene=NAME`, `?lesson=FILE`, `?embed=1`, `?theme=dark|light|auto`,
 //! `?motion=reduce`, `?present=1`, `?author`, `?resume`, and a shared session as `#s=…` (or `?s=…`, for hosts
 //! that drop fragments), or a third-party lesson as `#md=…`.
@@ -26,6 +26,8 @@ pub(crate) struct UrlOptions {
     pub(crate) write: bool,
     /// The names of the drawer's tabs that are offered, with commas between them; none for all.
     pub(crate) panels: Option<String>,
+    /// The name of the drawer's tab that is open at first.
+    pub(crate) tab: Option<String>,
     /// The theme that the host page wants.
     pub(crate) theme: Option<Theme>,
     /// True if motion is reduced whatever the system prefers.
@@ -68,6 +70,7 @@ impl UrlOptions {
             author: get("author").is_some(),
             write: get("write").is_some(),
             panels: get("panels"),
+            tab: get("tab"),
             theme: get("theme").and_then(|theme| theme.parse().ok()),
             reduce_motion: get("motion").is_some_and(|value| value == "reduce"),
             scene: get("scene"),

@@ -10,6 +10,7 @@ use crate::app::browser::dom::closest;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::lesson_loader::LessonLoader;
 use crate::app::state::overlays::Overlays;
+use crate::app::state::panels::DrawerTab;
 use crate::app::widgets::popover::Popover;
 
 /// The button that opens the description of the scene and its things to try; nothing for custom clusters.
@@ -62,7 +63,8 @@ pub(super) fn FirstStepHint() -> impl IntoView {
         }
     };
     Some(move || {
-        (!has_begun.get() && !player.presenting.get()).then(|| {
+        let has_own_plan = player.drawer_tab.get() == Some(DrawerTab::Program);
+        (!has_begun.get() && !has_own_plan && !player.presenting.get()).then(|| {
             view! {
                 <p class="first-step">
                     <button type="button" class="btn pri" data-testid="first-step" on:click=act>

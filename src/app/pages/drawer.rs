@@ -8,8 +8,10 @@ use crate::app::browser::screen::Screen;
 use crate::app::panels::console::Console;
 use crate::app::panels::diagram::Diagram;
 use crate::app::panels::legend::Legend;
+use crate::app::panels::program::ProgramTab;
 use crate::app::panels::wire::Wire;
 use crate::app::results::ResultsTab;
+use crate::app::state::drafts::Drafts;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::panels::{DrawerTab, Panels};
 use crate::app::what_if::WhatIfSummary;
@@ -23,6 +25,8 @@ const USUAL_HEIGHT: u8 = 30;
 const LOW_HEIGHT: u8 = 23;
 /// The same with the answer to a what-if above the results.
 const TALL_HEIGHT: u8 = 36;
+/// The same for code and its output.
+const PROGRAM_HEIGHT: u8 = 38;
 /// The change of the height by an arrow key.
 const KEY_STEP: f64 = 5.0;
 
@@ -49,6 +53,7 @@ pub(super) fn Drawer(
         let beside_task = in_lesson.get() && open.get() == Some(DrawerTab::Console);
         let usual = match open.get() {
             Some(DrawerTab::Console) if is_about_output.get() && screen.is_small() => USUAL_HEIGHT,
+            Some(DrawerTab::Program) => PROGRAM_HEIGHT,
             _ if screen.is_small() || beside_task => LOW_HEIGHT,
             Some(DrawerTab::Results) if has_answer.get() => TALL_HEIGHT,
             _ => USUAL_HEIGHT,
@@ -62,6 +67,7 @@ pub(super) fn Drawer(
         }
         DrawerTab::Wire => view! { <Wire/> }.into_any(),
         DrawerTab::Console => view! { <Console/> }.into_any(),
+        DrawerTab::Program => view! { <ProgramTab/> }.into_any(),
         DrawerTab::Legend => view! { <Legend/> }.into_any(),
     };
     // A task that is done at the console needs it, whatever the host has chosen.
@@ -134,12 +140,15 @@ fn Tab(tab: DrawerTab, tabs: Memo<Vec<DrawerTab>>) -> impl IntoView {
     let screen = expect_context::<Screen>();
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
+    let drafts = expect_context::<Drafts>();
     let is_stop = move || panels.tab.get().or_else(|| tabs.read().first().copied()) == Some(tab);
     let press = move |_| {
         panels.toggle_tab(tab);
         // Elsewhere, letters are shortcuts. On a phone, the keyboard would cover the output.
-        if panels.tab.get_untracked() == Some(DrawerTab::Console) && !screen.is_phone() {
-            player.prompt.set(Some(String::new()));
+        match panels.tab.get_untracked().filter(|_| !screen.is_phone()) {
+            Some(DrawerTab::Console) => player.prompt.set(Some(String::new())),
+            Some(DrawerTab::Program) => drafts.wants_focus.set(true),
+            _ => {}
         }
     };
     let on_key = move |event: web_sys::KeyboardEvent| {

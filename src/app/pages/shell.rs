@@ -26,6 +26,7 @@ use crate::app::browser::screen::Screen;
 use crate::app::browser::theme::{Theme, use_theme};
 use crate::app::browser::url_options::{UrlOptions, is_framed, is_revisit};
 use crate::app::state::autosave;
+use crate::app::state::drafts::Drafts;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::host;
 use crate::app::state::keys::{KeyAction, action_of};
@@ -69,9 +70,11 @@ pub(crate) fn Shell() -> impl IntoView {
         let can_resume = sessions.is_some_and(SessionStore::has_last);
         return view! { <Start page theme can_resume/> }.into_any();
     }
-    let open = saved.map_or_else(OpenPanels::default, |saved| saved.panels);
+    let tab = options.tab.as_deref().and_then(DrawerTab::from_id);
+    let open = saved.map_or(OpenPanels { tab, height: None }, |saved| saved.panels);
     let panels = Panels::new(open, player.drawer_tab, options.panels.as_deref());
     provide_context(panels);
+    provide_context(Drafts::new(player));
     if let Some(store) = sessions {
         autosave::session(player, panels, store);
     }

@@ -8,11 +8,14 @@ use leptos::task::spawn_local;
 
 use crate::samples::{Code, Language, Note};
 use crate::view::Entity;
+use crate::view::editing::runtime_of;
 use crate::view::query::calls::Calls;
 
 use crate::app::browser::clipboard;
+use crate::app::state::drafts::Drafts;
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::language::CodeLanguage;
+use crate::app::state::panels::{DrawerTab, Panels};
 use crate::app::widgets::icon::Icon;
 
 /// Returns the list of languages. The choice applies to all code of the page.
@@ -58,6 +61,7 @@ fn listing(code: Code, width: usize) -> impl IntoView {
     let language = expect_context::<CodeLanguage>().current;
     let copied = RwSignal::new(false);
     let code = Arc::new(code);
+    let run = run_button(Arc::clone(&code), language);
     let (text, program) = (Arc::clone(&code), Arc::clone(&code));
     let copy = move |_| {
         let program = program.program(language.get_untracked());
@@ -82,12 +86,32 @@ fn listing(code: Code, width: usize) -> impl IntoView {
     view! {
         <div class="listing">
             <pre tabindex="0">{text}</pre>
+            {run}
             <button type="button" class="btn ghost" title="A program that runs as it is" on:click=copy>
                 {Icon::Copy.view()}
                 <span>{move || if copied.get() { "Copied" } else { "Copy the program" }}</span>
             </button>
             {notes}
         </div>
+    }
+}
+
+/// Returns the button that runs a call in the tab *Program*, while its language can run there.
+fn run_button(code: Arc<Code>, language: Signal<Language>) -> impl IntoView {
+    let (drafts, panels) = (expect_context::<Drafts>(), expect_context::<Panels>());
+    move || {
+        let runs_in = runtime_of(language.get()).filter(|_| panels.offers(DrawerTab::Program))?;
+        let code = Arc::clone(&code);
+        let run = move |_| {
+            panels.show_tab(DrawerTab::Program);
+            drafts.run_sample(runs_in, code.region(), code.program(language.get_untracked()));
+        };
+        Some(view! {
+            <button type="button" class="btn ghost" title="Run it here, as a program" on:click=run>
+                {Icon::Play.view()}
+                <span>"Run"</span>
+            </button>
+        })
     }
 }
 

@@ -1,7 +1,8 @@
-//! The tabs of the drawer (console, sequence diagram, wire view, legend), and the panel of code.
+//! The tabs of the drawer (console, program, sequence diagram, wire view, legend), and the panel of code.
 
 pub(crate) mod code;
 pub(crate) mod console;
 pub(crate) mod diagram;
 pub(crate) mod legend;
+pub(crate) mod program;
 pub(crate) mod wire;

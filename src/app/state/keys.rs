@@ -113,6 +113,7 @@ pub(crate) static BINDINGS: &[Binding] = &[
     key("3", false, "3", "Show or hide the sequence diagram", Tab(DrawerTab::Sequence)),
     key("4", false, "4", "… the console", Tab(DrawerTab::Console)),
     key("5", false, "5", "… the wire", Tab(DrawerTab::Wire)),
+    key("6", false, "6", "… the program", Tab(DrawerTab::Program)),
     key("r", false, "R", "… the results", Tab(DrawerTab::Results)),
     key("/", false, "/", "Type a command", KeyAction::Console),
     key("?", true, "?", "Show or hide this help", KeyAction::Help),

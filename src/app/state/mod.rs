@@ -2,6 +2,7 @@
 
 pub(crate) mod autosave;
 pub(crate) mod catalog;
+pub(crate) mod drafts;
 pub(crate) mod handle;
 pub(crate) mod host;
 pub(crate) mod initial_world;

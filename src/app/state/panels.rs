@@ -14,6 +14,8 @@ pub(crate) enum DrawerTab {
     Wire,
     /// The `nats` command line.
     Console,
+    /// The editor for Python and JavaScript, and the output of programs.
+    Program,
     /// The meaning of shapes and colours, and the traffic filter.
     Legend,
 }
@@ -21,7 +23,7 @@ pub(crate) enum DrawerTab {
 impl DrawerTab {
     /// All tabs, in their order.
     pub(crate) const ALL: &[Self] =
-        &[Self::Results, Self::Sequence, Self::Wire, Self::Console, Self::Legend];
+        &[Self::Results, Self::Sequence, Self::Wire, Self::Console, Self::Program, Self::Legend];
 
     /// Returns its label.
     pub(crate) const fn name(self) -> &'static str {
@@ -30,16 +32,22 @@ impl DrawerTab {
             Self::Sequence => "Sequence",
             Self::Wire => "Wire",
             Self::Console => "Console",
+            Self::Program => "Program",
             Self::Legend => "Legend",
         }
     }
 
-    /// Returns its name in the option `panels`.
+    /// Returns its name in the options `panels` and `tab`.
     pub(crate) fn id(self) -> String {
         self.name().to_lowercase()
     }
 
-    /// Returns the tabs in the value of that option, in their order; all of them without the option.
+    /// Returns the tab that has this name in the address.
+    pub(crate) fn from_id(id: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|tab| tab.id() == id)
+    }
+
+    /// Returns the tabs in the value of the option `panels`, in their order; all of them without the option.
     fn named(names: Option<&str>) -> Vec<Self> {
         let is_named = |tab: &Self| {
             names.is_none_or(|names| names.split(',').any(|name| name.trim() == tab.id()))

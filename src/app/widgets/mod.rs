@@ -1,5 +1,6 @@
 //! Small, general components: dialogs, popovers, icons, SVG drawings.
 
+pub(crate) mod code_editor;
 pub(crate) mod copy_field;
 pub(crate) mod dialog;
 pub(crate) mod drag_number;

@@ -98,6 +98,7 @@ fn hero(catalog: &Catalog, model: &ViewModel, pictures: &Markup) -> Markup {
                         }
                     }
                     a .btn href=(page::of_scene(scenes::ALL[0].name)) { "Open the sandbox" }
+                    a .btn href={ (page::of_scene("empty")) "?tab=program" } { "Run Python or JavaScript" }
                     a #resume .btn.ghost href="?resume" hidden { "Continue your last session" }
                 }
                 p .hero__note { "Nothing to install. Nothing leaves your browser. Checked against nats-server 2.15.1." }

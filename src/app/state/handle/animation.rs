@@ -43,6 +43,7 @@ impl PlayerHandle {
     /// Publishes the player's state, and starts the animation loop if there is something to play.
     pub(super) fn refresh(self) {
         self.refresh_what_if();
+        self.command_workers();
         let mut start = false;
         self.state.update_value(|state| {
             self.publish(state);
@@ -72,6 +73,7 @@ impl PlayerHandle {
         if changed {
             self.refresh();
         }
+        self.command_workers();
         if more {
             spawn_local(async move {
                 TimeoutFuture::new(PREPARE_EVERY_MS).await;
@@ -93,6 +95,7 @@ impl PlayerHandle {
             state.looping = more;
             self.publish(state);
         });
+        self.command_workers();
         if prints || !more {
             self.console_version.update(|count| *count += 1);
         }

@@ -5,6 +5,7 @@ mod console;
 mod lesson;
 mod results;
 mod what_if;
+mod workers;
 
 use std::sync::Arc;
 
@@ -28,6 +29,7 @@ use super::initial_world::InitialWorld;
 use super::panels::DrawerTab;
 use super::session::SavedSession;
 use crate::app::browser::url_options::{UrlOptions, was_presenting};
+use workers::Workers;
 
 /// The player, and the scene it began in.
 struct PlayerState {
@@ -46,6 +48,8 @@ struct PlayerState {
     what_if: WhatIf,
     /// True while a run is being repeated.
     working: bool,
+    /// The workers of the user's programs.
+    workers: Workers,
 }
 
 /// A handle to the player, for every component.
@@ -69,6 +73,8 @@ pub(crate) struct PlayerHandle {
     pub(crate) drawer_tab: RwSignal<Option<DrawerTab>>,
     /// Files that were dropped on a store on the stage, for the panel of that store.
     pub(crate) dropped_files: RwSignal<Option<(Entity, web_sys::FileList)>, LocalStorage>,
+    /// The share of its files that a starting worker has, from 0 to 1; none if no worker starts.
+    pub(crate) runtime_progress: RwSignal<Option<f64>>,
     /// Notifies when the host of a frame has put another world on the stage.
     pub(crate) opened: Trigger,
     state: StoredValue<PlayerState, LocalStorage>,
@@ -95,6 +101,7 @@ impl PlayerHandle {
             wire_views: 0,
             what_if,
             working,
+            workers: Workers::default(),
         };
         Ok(Self {
             model,
@@ -106,6 +113,7 @@ impl PlayerHandle {
             prompt: RwSignal::new(None),
             drawer_tab: RwSignal::new(None),
             dropped_files: RwSignal::new_local(None),
+            runtime_progress: RwSignal::new(None),
             opened: Trigger::new(),
             state: StoredValue::new_local(state),
         })
@@ -124,6 +132,7 @@ impl PlayerHandle {
         self.state.update_value(|state| {
             player.dispatch(PlayerCommand::SetHints(state.player.hints()));
             state.what_if = WhatIf::default();
+            state.workers.terminate_all();
             state.scene = scene;
             state.player = player;
         });
@@ -235,7 +244,7 @@ impl PlayerHandle {
         self.state.with_value(|state| state.player.file_panel(Some(store)))
     }
 
-    /// Makes a file available to console commands.
+    /// Makes a file available to console commands and programs.
     pub(crate) fn add_file(self, file: Arc<File>) {
         self.dispatch(PlayerCommand::AddFile(file));
     }

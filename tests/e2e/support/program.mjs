@@ -1,0 +1,34 @@
+// What a person does in the tab Program.
+
+import { eventually } from "./wait.mjs";
+import assert from "node:assert/strict";
+
+export const editor = (page) => page.getByRole("textbox", { name: "Code of the program" });
+export const printed = (page) => page.getByTestId("program-output");
+export const control = (page, name) => page.locator(".program").getByRole("button", { name, exact: true });
+
+/** Returns the code in the editor. Only short code is in the document as a whole. */
+export async function code(page) {
+  await editor(page).waitFor();
+  return (await editor(page).locator(".cm-line").allTextContents()).join("\n");
+}
+
+/** Pastes code over that in the editor. */
+export async function paste(page, text) {
+  await editor(page).press("ControlOrMeta+a");
+  await editor(page).evaluate((element, text) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData("text/plain", text);
+    element.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+  }, text);
+}
+
+/** Pastes code and presses Run. */
+export async function runCode(page, text) {
+  await paste(page, text);
+  await control(page, "Run").click();
+}
+
+/** Waits until the output matches. */
+export const prints = (page, pattern) =>
+  eventually(async () => assert.match(await printed(page).innerText(), pattern));
