@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { startHost } from "./support/host.mjs";
 import { launch, newPage, started } from "./support/browser.mjs";
-import { button, caption, drawn, fault, publishAndRest, rest } from "./support/page.mjs";
+import { button, caption, drawn, fault, hopBack, publishAndRest, rest } from "./support/page.mjs";
+import { control, ends, printed } from "./support/program.mjs";
 
 const FOLDER = process.argv[2] ?? fileURLToPath(new URL("../../docs", import.meta.url));
 /** The README should load quickly. */
@@ -40,6 +41,14 @@ try {
   await page.getByTestId("difference").waitFor();
   await rest(page);
   await save(page, "what-if.png");
+
+  await page.goto(`${host.url}scene-empty.html?tab=program&motion=reduce&theme=dark`);
+  await started(page);
+  await control(page, "Show an example").click();
+  await control(page, "Run").click();
+  await ends(page, "has finished");
+  while ((await printed(page).textContent()).includes("db-3")) await hopBack(page);
+  await save(page, "program.png");
 } finally {
   await browser.close();
   await host.stop();

@@ -1,10 +1,10 @@
 // What a person does in the tab Program.
 
-import { eventually } from "./wait.mjs";
-import assert from "node:assert/strict";
+import { rest } from "./page.mjs";
 
 export const editor = (page) => page.getByRole("textbox", { name: "Code of the program" });
 export const printed = (page) => page.getByTestId("program-output");
+export const state = (page) => page.getByTestId("program-state");
 export const control = (page, name) => page.locator(".program").getByRole("button", { name, exact: true });
 
 /** Returns the code in the editor. Only short code is in the document as a whole. */
@@ -14,7 +14,7 @@ export async function code(page) {
 }
 
 /** Pastes code over that in the editor. */
-export async function paste(page, text) {
+async function paste(page, text) {
   await editor(page).press("ControlOrMeta+a");
   await editor(page).evaluate((element, text) => {
     const clipboardData = new DataTransfer();
@@ -29,6 +29,9 @@ export async function runCode(page, text) {
   await control(page, "Run").click();
 }
 
-/** Waits until the output matches. */
-export const prints = (page, pattern) =>
-  eventually(async () => assert.match(await printed(page).innerText(), pattern));
+/** Waits until the state of the program has this text, and the page rests. */
+export async function ends(page, text) {
+  await rest(page);
+  await state(page).getByText(text).waitFor();
+  await rest(page);
+}
