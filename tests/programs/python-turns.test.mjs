@@ -247,7 +247,7 @@ test("what a program lacks is named", async () => {
   assert.match(hint.text, /^The package pandas is not available/);
   for (const [code, advice] of [
     ["await kv.get('a')", /Nothing has defined kv/],
-    ["open('logo.png')", /no file logo.png/],
+    ["open('photo.jpg')", /no file photo.jpg/],
     ["os.environ['TOKEN']", /os.environ\['TOKEN'\] =/],
     ["p = argparse.ArgumentParser(); p.add_argument('subject'); p.parse_args()", /no command line/],
     ["import threading; threading.Thread(target=print).start()", /no threads/],

@@ -1,9 +1,10 @@
-"""Provides what articles take for granted: `nc`, `js`, the usual imports, a sample file.
+"""Provides what articles take for granted: `nc`, `js`, the usual imports, sample files.
 
 A fragment gets a name only if it uses it and nothing defines it. So it connects only if it needs to.
 """
 
 import asyncio
+import base64
 import builtins
 import contextvars
 import dis
@@ -35,14 +36,18 @@ _CLASSES = ("nats.js.api", "nats.js.errors", "nats.errors", "nats.aio.errors")
 _CONNECTED = {"nc": lambda nc: nc, "js": nats.NATS.jetstream, "jsm": nats.NATS.jsm}
 # The size of the sample model's weights: three chunks of an object store.
 _MODEL_BYTES = 300_000
+# The sample logo.png, which the page's own code samples open: one pixel, as base64.
+_LOGO = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg=="
 
 
 def prepare_process():
-    """Sets the command line and the environment, and writes the sample file."""
+    """Sets the command line and the environment, and writes the sample files."""
     sys.argv = ["program.py"]
     os.environ["NATS_URL"] = _URL
     with open("model.pkl", "wb") as file:
         pickle.dump({"name": "sample", "weights": random.Random(0).randbytes(_MODEL_BYTES)}, file)
+    with open("logo.png", "wb") as file:
+        file.write(base64.b64decode(_LOGO))
 
 
 def _instructions(code):

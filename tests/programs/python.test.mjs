@@ -1,0 +1,84 @@
+// Python programs against the engine: those in the folder examples end as they do on the real nats-server,
+// and the corrections of widely printed forms run. Starting Python is slow, so all share one program.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { after, before, beforeEach, test } from "node:test";
+import { Scene } from "./support/scene.mjs";
+
+const example = (name) => readFileSync(new URL(`examples/${name}.py`, import.meta.url), "utf8");
+const scene = new Scene("empty-regions");
+let program;
+
+/** Runs a fragment that must end without an error, and resolves to its output. */
+async function outputOf(code) {
+  const { done, error, stdout } = await scene.run(program, code);
+  assert.ifError(error?.text);
+  assert.ok(done, `it ends, but printed ${stdout}`);
+  return stdout;
+}
+
+const deleteStreams = () =>
+  outputOf("for info in await js.streams_info(): await js.delete_stream(info.config.name)");
+
+/** Runs code that must fail with a hint, and resolves to the correction. */
+async function correctionOf(code, error, sentence) {
+  const failed = await scene.run(program, code);
+  assert.match(failed.error?.text ?? "no error", error);
+  assert.match(failed.hint?.text ?? failed.error.text, sentence);
+  return failed.hint.correction;
+}
+
+before(async () => (program = await scene.start("python", "eu-west")));
+beforeEach(deleteStreams);
+after(() => scene.close());
+
+const ENDINGS = {
+  settings: /wrong last sequence: 2\n[^]*revision 1 .*\nrevision 2 .*\nrevision 3 b'' DEL\n$/,
+  model: /^512000 bytes in 4 chunks[^]*whole: True\n$/,
+  tasks: /dies with (b'picture \d')\n[^]*does \1 attempt 2\nleft 0\n$/,
+  mirror: /^copied 1\n$/,
+  report: /^REPORT \{('[^']+': 1(, )?){4}\}\nLARGE \{'us-shop.large.2': 1\}\n$/,
+};
+
+for (const [name, ending] of Object.entries(ENDINGS)) {
+  test(`${name}.py ends as on the real server`, async () => {
+    assert.match(await outputOf(example(name)), ending);
+  });
+}
+
+const BUCKET = "kv = await js.create_key_value(bucket='b')\nawait kv.put('k', b'v')\n";
+const ECHO = "async def echo(msg): await msg.respond(msg.data)\nsid = await nc.subscribe('echo', cb=echo)\n";
+
+/** Each form with its error, the sentence about it, and what the correction prints. */
+const FORMS = [
+  [example("tasks_as_printed"), /cannot create queue subscription/, /queue group/, /^$/],
+  [example("model_as_printed"), /TypeError/, /return a list.*get_info/, /^model.pkl (\d+)\n\1 /],
+  [example("mirror_as_printed"), /TypeError/, /another domain/, /^$/],
+  [
+    `${BUCKET}async for e in kv.watchall():\n  if e.operation == "PUT": print(e.key)\n  break`,
+    /TypeError/, /must be awaited.*yields None.*not "PUT"/, /^k\n$/,
+  ],
+  ["print(type(await js.create_key_value('b')).__name__)", /AttributeError/, /bucket=/, /^KeyValue\n$/],
+  [`${BUCKET}print('é', await kv.put('new', f"{1}"))`, /TypeError/, /must be encoded/, /^é \d\n$/],
+  ["print((await js.add_stream(name='S', replicas=3)).config.num_replicas)", /TypeError/, /num_/, /^3\n$/],
+  [
+    `other = await nats.connect(loop=loop, name="o")\nawait asyncio.sleep(0, loop=loop)\n${ECHO}` +
+      "await nc.auto_unsubscribe(sid, 2)\nawait nc.publish_request('echo', 'back', b'1')\n" +
+      "print((await nc.timed_request('echo', b'2', 1)).data)\nawait other.close()",
+    /TypeError/, /event loop.*own unsubscribe.*request\(\).*the reply/, /^b'2'\n$/,
+  ],
+];
+
+for (const [code, error, sentence, output] of FORMS) {
+  test(`a form that fails is explained, and its correction runs: ${sentence.source}`, async () => {
+    assert.match(await outputOf(await correctionOf(code, error, sentence)), output);
+  });
+}
+
+test("the corrected watcher sees the put, and waits in its loop", async () => {
+  const correction = await correctionOf(example("settings_as_printed"), /AttributeError/, /yields None/);
+  const { done, stdout, waits } = await scene.run(program, correction, 1000);
+  assert.deepEqual([done, stdout], [false, "changed db.host b'db-1'\n"]);
+  assert.match(correction.split("\n")[waits.line - 1], /async for entry in watcher/);
+});
