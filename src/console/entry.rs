@@ -1,10 +1,14 @@
 //! A line that was typed, and what it prints.
 
+use std::sync::Arc;
+
+use crate::client::object::File;
 use crate::client::{Call, OpId};
 use crate::kernel::Time;
-use crate::world::Input;
+use crate::world::{Input, World};
 
 use super::line::Line;
+use super::question::Question;
 use super::scripts::Invocation;
 
 /// A line that was typed. Its output follows from it and the world that is shown; see
@@ -19,6 +23,10 @@ pub struct Entry {
     pub position: u64,
     /// The virtual time when it was typed.
     pub at: Time,
+    /// True if its line is a question with the answer, and no command.
+    pub is_answer: bool,
+    /// The file that it wrote with `>`.
+    pub written: Option<Arc<File>>,
     pub(super) what: EntryKind,
 }
 
@@ -65,6 +73,15 @@ pub struct Output {
     pub err_code: Option<u16>,
     /// The next input it needs, if any at this time.
     pub next: Option<Input>,
+    /// The questions that it ended with instead of an error. It has failed until they are answered.
+    pub questions: Vec<Question>,
+}
+
+impl Output {
+    /// Creates an output that consists only of lines.
+    pub(super) const fn new(lines: Vec<Line>, state: State) -> Self {
+        Self { lines, state, err_code: None, next: None, questions: Vec::new() }
+    }
 }
 
 /// The progress of a line.
@@ -83,6 +100,12 @@ pub enum State {
 }
 
 impl Entry {
+    /// Creates the entry of a line that is typed in this state of the world.
+    pub(super) fn new(line: &str, client: String, what: EntryKind, world: &World) -> Self {
+        let (line, position, at) = (line.trim().to_owned(), world.position(), world.now());
+        Self { line, client, position, at, is_answer: false, written: None, what }
+    }
+
     /// Returns the client and the rest of the line: `bob> nats …` already has its prompt.
     pub fn prompt(&self) -> (&str, &str) {
         let typed = self.line.split_once(char::is_whitespace);

@@ -31,6 +31,11 @@ impl Line {
         Self { kind: LineKind::Error, text: format!("nats: error: {text}") }
     }
 
+    /// Creates an error of this console, about something that is no command of the CLI.
+    pub(crate) fn own_error(text: &str) -> Self {
+        Self { kind: LineKind::Error, text: format!("error: {text}") }
+    }
+
     /// Creates a remark of this console.
     pub(crate) fn hint(text: impl Into<String>) -> Self {
         Self { kind: LineKind::Hint, text: text.into() }

@@ -6,6 +6,7 @@
 //! * [`form`]: the same commands as forms, for people who point instead of typing.
 //! * `scripts`: one script per command; a script runs again for each printing.
 //! * `session`: the [`Session`] that a page or a lesson drives.
+//! * `terminal`: the [`Terminal`] in front of it, for a person: pasted blocks, questions, pipes and files.
 //!
 //! Lines that begin with `fault`, `link`, `region` or `topology` are this console's own: they do what can
 //! also be clicked on the page ([`Change`]), or show the topology.
@@ -28,6 +29,7 @@ mod line;
 mod move_app;
 mod new_app;
 mod parse;
+mod question;
 mod regions;
 mod reports;
 mod runnable;
@@ -37,6 +39,7 @@ mod session;
 mod suggest;
 mod table;
 mod template;
+mod terminal;
 mod topology;
 mod usage;
 mod width;
@@ -59,9 +62,11 @@ pub use line::{Line, LineKind};
 pub use move_app::MoveApp;
 pub use new_app::{example_subject, new_app};
 pub use parse::{Parsed, parse};
+pub use question::Question;
 pub use runnable::{Part, commands_in};
 pub use scripts::{Invocation, TRACES, Verb};
 pub use session::{Session, Submission};
+pub use terminal::Terminal;
 pub use usage::{UsageError, help};
 
 pub(crate) use format::capitalized;

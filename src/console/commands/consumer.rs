@@ -3,7 +3,7 @@
 use crate::console::scripts::consumer::{change, list, state, take};
 use crate::console::scripts::{balance, graph};
 
-use super::stream::{ALL, GRAPH_HELP};
+use super::stream::{ALL, FILE, GRAPH_HELP};
 use super::{Arg, Command, Flag, Kind, Verb};
 
 pub(super) const CONSUMER: Command = Command {
@@ -21,7 +21,7 @@ const CONSUMER_NAME: Arg = Arg::new("consumer", Kind::Consumer, "The consumer's 
 const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
 const FORCE: Flag = Flag::new("force", Kind::Switch, "Do it without asking").short('f');
 const NO_SELECT: Flag =
-    Flag::new("no-select", Kind::Switch, "Ignored: there is no list to pick from");
+    Flag::new("no-select", Kind::Switch, "Ignored: a list is offered only if the name is missing");
 
 /// The flags of `add`, `copy` and `edit`.
 const CONFIG: &[Flag] = &[
@@ -82,13 +82,14 @@ const ADD: Command = Command {
     flags: &[
         CONFIG,
         CREATE,
-        &[JSON, Flag::new("defaults", Kind::Switch, "Use the defaults for everything else")],
+        &[FILE, JSON, Flag::new("defaults", Kind::Switch, "Use the defaults for everything else")],
     ],
     ..Command::new(
         "add",
         "Create a consumer",
         &[
-            "The real CLI asks for missing settings. Here, the defaults are used, as with",
+            "Without a name, or without --pull or --target, it asks, and offers the other settings.",
+            "The real CLI asks for each of them. Here, they otherwise have their defaults, as with",
             "--defaults: a durable pull consumer that delivers all messages and needs an ack for",
             "each of them. With --target it is a push consumer, which needs no acks",
             "unless --ack says so.",
@@ -104,6 +105,7 @@ const EDIT: Command = Command {
         CONFIG,
         &[
             JSON,
+            FILE,
             FORCE,
             Flag::new("dry-run", Kind::Switch, "Show what would change, change nothing"),
         ],

@@ -77,6 +77,7 @@ const EDIT: Command = Command {
 };
 
 const PUT: Command = Command {
+    verb: Verb::KvPut,
     script: Some(key::put),
     args: &[BUCKET, KEY, VALUE],
     ..Command::new("put", "Set a key to a value", &[])
@@ -94,6 +95,7 @@ const GET: Command = Command {
 };
 
 const CREATE: Command = Command {
+    verb: Verb::KvPut,
     script: Some(key::create),
     args: &[BUCKET, KEY, VALUE],
     flags: &[&[TTL]],

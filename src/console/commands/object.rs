@@ -67,7 +67,11 @@ const PUT: Command = Command {
     script: Some(transfer::put),
     args: &[
         Arg { required: true, ..BUCKET },
-        Arg::new("file", Kind::File, "The name of a file that you dropped on the page"),
+        Arg::new(
+            "file",
+            Kind::File,
+            "The name of a file; the console asks for one that it does not have",
+        ),
     ],
     flags: &[&[
         Flag::new("name", Kind::Text, "The name of the object, if it is not the file's"),
@@ -89,8 +93,8 @@ const PUT: Command = Command {
         "put",
         "Put an object",
         &[
-            "The real CLI reads a file or its standard input. There is no disk here, so give the content",
-            "with --text, or its size with --size, or drop a file on the page and name it here.",
+            "The real CLI reads a file or its standard input. Here, drop the file on the console, or",
+            "give the content with --text, or its size with --size.",
         ],
     )
 };

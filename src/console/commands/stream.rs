@@ -22,8 +22,10 @@ pub(super) const ALL: Flag =
     Flag::new("all", Kind::Switch, "Ignored: all streams are always shown").short('a');
 const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
 const FORCE: Flag = Flag::new("force", Kind::Switch, "Do it without asking").short('f');
+pub(super) const FILE: Flag =
+    Flag::new("config", Kind::File, "A JSON file with its configuration, or with its info");
 const NO_SELECT: Flag =
-    Flag::new("no-select", Kind::Switch, "Ignored: there is no list to pick from");
+    Flag::new("no-select", Kind::Switch, "Ignored: a list is offered only if the name is missing");
 
 /// The flags of `add` and `edit`.
 const CONFIG: &[Flag] = &[
@@ -102,15 +104,15 @@ const ADD: Command = Command {
     flags: &[
         CONFIG,
         NEW,
-        &[Flag::new("defaults", Kind::Switch, "Use the defaults for everything else")],
+        &[FILE, Flag::new("defaults", Kind::Switch, "Use the defaults for everything else")],
     ],
     ..Command::new(
         "add",
         "Create a stream",
         &[
-            "The real CLI asks for missing settings. Here, the defaults are used, as with",
-            "--defaults: file storage, one replica, no limits. Without --subjects, the subject is",
-            "the stream's name.",
+            "Without a name or subjects, it asks for them, and offers the other settings. Otherwise",
+            "those have their defaults, as with --defaults: file storage, one replica, no limits.",
+            "The real CLI asks for each of them.",
             "",
             "Give the settings of a mirror or source as JSON. You can use name, domain,",
             "filter_subject, opt_start_seq, opt_start_time, subject_transforms (src and dest of each),",
@@ -127,6 +129,7 @@ const EDIT: Command = Command {
     flags: &[
         CONFIG,
         &[
+            FILE,
             FORCE,
             Flag::new("dry-run", Kind::Switch, "Show what would change, change nothing"),
             Flag::new("no-mirror", Kind::Switch, "Stop mirroring"),

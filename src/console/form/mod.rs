@@ -26,6 +26,7 @@ use field::FieldKind;
 const FOR_TYPING: &[&str] = &[
     "all",
     "check",
+    "config",
     "context",
     "defaults",
     "domain",

@@ -19,6 +19,7 @@ pub(super) mod publish;
 mod replication;
 pub(super) mod rtt;
 mod run;
+mod settings;
 mod show;
 mod stream;
 pub(super) mod stream_backup;

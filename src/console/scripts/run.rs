@@ -13,9 +13,12 @@ use serde_json::Value;
 use crate::client::{Call, Dialect, Draft, OpId, Outcome};
 use crate::console::format::clock;
 use crate::console::line::Line;
+use crate::console::question::Question;
 use crate::kernel::{Span, Time};
 use crate::nats::Message;
 use crate::nats::api::ApiError;
+
+use super::Invocation;
 
 /// The reason why a script ended early.
 #[derive(Debug)]
@@ -63,6 +66,8 @@ pub(crate) struct Run<'a> {
     goes_on: bool,
     ends: bool,
     lines: Vec<Line>,
+    /// The questions with which it has ended; none if there is no one to ask.
+    questions: Option<Vec<Question>>,
 }
 
 impl<'a> Run<'a> {
@@ -83,6 +88,7 @@ impl<'a> Run<'a> {
             goes_on: false,
             ends: false,
             lines: Vec::new(),
+            questions: None,
         }
     }
 
@@ -90,6 +96,47 @@ impl<'a> Run<'a> {
     /// use nats-py.
     pub(crate) fn for_app(self) -> Self {
         Self { dialect: Dialect::Python, ..self }
+    }
+
+    /// Changes the script to run for a person, who can answer questions.
+    pub(crate) fn at_terminal(self) -> Self {
+        Self { questions: Some(Vec::new()), ..self }
+    }
+
+    /// Returns whether there is someone to ask.
+    pub(crate) fn has_terminal(&self) -> bool {
+        self.questions.is_some()
+    }
+
+    /// Ends the script with these questions; it runs anew with the answers in its line. Without questions, or
+    /// without someone to ask, it continues.
+    pub(crate) fn prompt(&mut self, questions: impl IntoIterator<Item = Question>) -> ScriptResult {
+        let Some(asked) = &mut self.questions else { return Ok(()) };
+        asked.extend(questions);
+        if asked.is_empty() { Ok(()) } else { Err(Stop::Failed) }
+    }
+
+    /// Asks for the next argument from a list, unless that is empty; see [`Self::prompt`].
+    pub(crate) fn select(&mut self, text: &str, choices: &[impl AsRef<str>]) -> ScriptResult {
+        let question = Question::argument(text).among(choices.iter().map(AsRef::<str>::as_ref));
+        self.prompt((!choices.is_empty()).then_some(question))
+    }
+
+    /// Asks for confirmation unless the line has `--force`. Without someone to ask, it fails with an error
+    /// that begins with `before`.
+    pub(crate) fn confirm(&mut self, line: &Invocation, before: &str, text: &str) -> ScriptResult {
+        if line.on("force") {
+            return Ok(());
+        }
+        self.prompt([Question::confirmation(text)])?;
+        let stop = self.fail(format!("{before}cannot ask for confirmation without a terminal"));
+        self.hint("Add -f to confirm.");
+        Err(stop)
+    }
+
+    /// Takes the questions with which the script has ended.
+    pub(crate) fn take_questions(&mut self) -> Vec<Question> {
+        self.questions.take().unwrap_or_default()
     }
 
     /// Returns the client library whose behaviour applies to buckets and object stores.

@@ -1,6 +1,7 @@
 //! Finds the stream that a command names, and other common steps of stream commands.
 
 use super::Invocation;
+use crate::console::question::Question;
 use crate::console::suggest::nearest;
 use crate::nats::api::StreamInfo;
 use crate::nats::api::response::StreamNamesResponse;
@@ -35,6 +36,10 @@ pub(super) fn pick_named(
         return run.check(what, again);
     }
     let stop = if name.is_empty() {
+        run.select("Select a Stream", &known)?;
+        if run.has_terminal() {
+            return Err(run.fail(format!("{pick}: no Streams are defined")));
+        }
         run.fail(format!(
             "{pick}: cannot pick a Stream without a terminal and no Stream name supplied"
         ))
@@ -67,13 +72,28 @@ pub(super) fn is_token(name: &str) -> bool {
     !name.is_empty() && !name.contains(forbidden)
 }
 
-/// Fails unless the line has `--force`: this console cannot ask for confirmation.
-pub(super) fn confirm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    if line.on("force") {
+/// Asks for confirmation with this text, unless the line has `--force`.
+pub(super) fn confirm(run: &mut Run<'_>, line: &Invocation, text: &str) -> ScriptResult {
+    run.confirm(line, "could not obtain confirmation: ", text)
+}
+
+/// Asks for one of the buckets whose streams have this prefix, if there is someone to ask.
+pub(super) fn select_bucket(run: &mut Run<'_>, prefix: &str) -> ScriptResult {
+    if !run.has_terminal() {
         return Ok(());
     }
-    let stop =
-        run.fail("could not obtain confirmation: cannot ask for confirmation without a terminal");
-    run.hint("Add -f to confirm.");
-    Err(stop)
+    let names: Result<StreamNamesResponse, String> = run.api("STREAM.NAMES", "")?;
+    let streams = run.check("", names)?.streams.unwrap_or_default();
+    let buckets: Vec<&str> = streams.iter().filter_map(|name| name.strip_prefix(prefix)).collect();
+    run.select("Select a Bucket", &buckets)?;
+    Err(run.fail("no buckets found"))
+}
+
+/// Asks for the stream and the sequence of a message, as far as a line lacks them and there is someone to ask.
+pub(super) fn ask_for_message(run: &mut Run<'_>, line: &Invocation, text: &str) -> ScriptResult {
+    if run.has_terminal() && line.arg(1).is_none() {
+        pick(run, line, "could not load Stream")?;
+        run.prompt([Question::argument(text)])?;
+    }
+    Ok(())
 }

@@ -9,11 +9,18 @@ use crate::nats::api::{StreamConfig, StreamInfo, to_json_text};
 
 use super::config::{apply, defaults};
 use super::differences::print_differences;
-use super::stream::{confirm, info, is_token, pick};
+use super::settings::{from_file, stream_questions};
+use super::stream::{ask_for_message, confirm, info, is_token, pick};
 use super::{Run, ScriptResult, show};
 
 /// `nats stream add`
 pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    if let Some(mut config) = from_file::<StreamConfig>(run, line)? {
+        config.metadata.retain(|name, _| !name.starts_with("_nats."));
+        config.name = line.arg(0).map_or(config.name, str::to_owned);
+        return create(run, line, config);
+    }
+    run.prompt(stream_questions(line))?;
     let Some(name) = line.arg(0) else {
         let stop = run.fail("invalid input: cannot prompt for user input without a terminal");
         run.hint("Give the stream a name: `nats stream add ORDERS --subjects 'orders.>'`");
@@ -63,20 +70,22 @@ pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let name = stream.config.name.as_str();
     let mut old = StreamConfig::clone(&stream.config);
     old.metadata.retain(|name, _| !name.starts_with("_nats."));
-    let mut new = old.clone();
+    let mut new = from_file(run, line)?.unwrap_or_else(|| old.clone());
+    new.metadata.retain(|name, _| !name.starts_with("_nats."));
+    name.clone_into(&mut new.name);
     let applied = apply(&mut new, line);
     run.check(&format!("could not create new configuration for Stream {name}"), applied)?;
     if !print_differences(run, &old, &new) || line.on("dry-run") {
         return Ok(());
     }
-    confirm(run, line)?;
+    confirm(run, line, &format!("Really edit Stream {name}"))?;
     update(run, line, name, &new)
 }
 
 /// `nats stream seal`
 pub(crate) fn seal(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let stream = pick(run, line, "could not seal Stream")?;
-    confirm(run, line)?;
+    confirm(run, line, &format!("Really seal Stream {}, for ever", stream.config.name))?;
     let mut config = StreamConfig::clone(&stream.config);
     config.metadata.retain(|name, _| !name.starts_with("_nats."));
     config.sealed = true;
@@ -93,8 +102,8 @@ pub(crate) fn seal(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 /// `nats stream rm`
 pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if !line.on("force") {
-        pick(run, line, "could not remove Stream")?;
-        return confirm(run, line);
+        let stream = pick(run, line, "could not remove Stream")?;
+        return confirm(run, line, &format!("Really delete Stream {}", stream.config.name));
     }
     let Some(name) = line.arg(0).filter(|name| is_token(name)) else {
         return Err(run.fail("--force requires a stream name"));
@@ -117,7 +126,7 @@ pub(crate) fn purge(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         keep: Option<i64>,
     }
     let stream = pick(run, line, "could not purge Stream")?;
-    confirm(run, line)?;
+    confirm(run, line, &format!("Really purge Stream {}", stream.config.name))?;
     let given = |flag| line.number(flag).filter(|n| *n > 0);
     let body = Body { seq: given("seq"), filter: line.text("subject"), keep: given("keep") };
     if body.seq.is_some() && body.keep.is_some() {
@@ -143,6 +152,7 @@ pub(crate) fn rmm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     struct Body {
         seq: u64,
     }
+    ask_for_message(run, line, "Message Sequence to remove")?;
     let Some(seq) = line.arg(1).and_then(|id| id.parse().ok()).filter(|seq| *seq > 0) else {
         let stop = run.fail("positive message ID required");
         let name = line.arg(0).unwrap_or("ORDERS");
@@ -150,7 +160,7 @@ pub(crate) fn rmm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         return Err(stop);
     };
     let stream = pick(run, line, "could not load Stream")?;
-    confirm(run, line)?;
+    confirm(run, line, &format!("Really remove message {seq} from Stream {}", stream.config.name))?;
     let name = &stream.config.name;
     let removed: Result<SuccessResponse, String> =
         run.api(&format!("STREAM.MSG.DELETE.{name}"), to_json_text(&Body { seq }))?;

@@ -80,7 +80,7 @@ pub(crate) fn gaps(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.print(format!("No deleted messages in {name}"));
         return Ok(());
     }
-    confirm(run, line)?;
+    confirm(run, line, &format!("Really list the gaps of Stream {name}"))?;
     let gaps = runs(&deleted);
     if line.on("json") {
         run.print_all(pretty_json(&gaps));

@@ -13,7 +13,7 @@ use crate::nats::go_json::is_default;
 
 use super::message::{body, header_lines};
 use super::show::{ago, date, stream};
-use super::stream::pick;
+use super::stream::{ask_for_message, pick};
 use super::{Run, ScriptResult};
 
 /// The body of `STREAM.MSG.GET`.
@@ -45,6 +45,7 @@ pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let seq = line.arg(1).and_then(|id| id.parse().ok()).unwrap_or(0u64);
     let last_for = line.text("last-for").unwrap_or_default();
     if seq == 0 && last_for.is_empty() {
+        ask_for_message(run, line, "Message Sequence to retrieve")?;
         let stop = run.fail("no ID or subject specified");
         run.hint("Give a sequence, or --last-for with a subject.");
         return Err(stop);

@@ -19,6 +19,8 @@ pub enum Verb {
     StreamGet,
     /// `nats kv get`
     KvGet,
+    /// `nats kv put` and `nats kv create`
+    KvPut,
     /// `nats consumer info`
     ConsumerInfo,
     /// `nats consumer next`

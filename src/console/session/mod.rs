@@ -18,8 +18,10 @@ use crate::kernel::{Rng, Span};
 use crate::world::{ClientSpec, Input, Role, World};
 
 mod progress;
+mod terminal;
 
 use progress::script;
+pub(super) use terminal::{Label, base_name, new_file};
 
 use super::complete::{Completion, complete};
 use super::echo::echo;
@@ -42,6 +44,8 @@ pub struct Session {
     entries: Vec<Entry>,
     files: Vec<Arc<File>>,
     awaited: Option<String>,
+    /// True while a person enters a line, who can answer questions.
+    may_ask: bool,
 }
 
 /// The result of a line.
@@ -56,7 +60,13 @@ pub struct Submission {
 impl Session {
     /// Creates a console for a client of this name, which runs all lines that do not name another one.
     pub fn new(client: &str) -> Self {
-        Self { client: client.to_owned(), entries: Vec::new(), files: Vec::new(), awaited: None }
+        Self {
+            client: client.to_owned(),
+            entries: Vec::new(),
+            files: Vec::new(),
+            awaited: None,
+            may_ask: false,
+        }
     }
 
     /// Takes the condition that a line waits for, if any. The caller knows the language of conditions, and
@@ -181,13 +191,7 @@ impl Session {
         if !inputs.is_empty() {
             self.forget_after(world.position());
         }
-        self.entries.push(Entry {
-            line: line.trim().to_owned(),
-            client,
-            position: world.position(),
-            at: world.now(),
-            what,
-        });
+        self.entries.push(Entry::new(line, client, what, world));
         Submission { entry: Some(self.entries.len() - 1), inputs }
     }
 
@@ -202,13 +206,12 @@ impl Session {
                 }
                 let mut lines = vec![Line::error(&error)];
                 lines.extend(error.hint().map(Line::hint));
-                self.entries.push(Entry {
-                    line: line.trim().to_owned(),
-                    client: self.client.clone(),
-                    position: world.position(),
-                    at: world.now(),
-                    what: fixed(lines, false),
-                });
+                self.entries.push(Entry::new(
+                    line,
+                    self.client.clone(),
+                    fixed(lines, false),
+                    world,
+                ));
                 Vec::new()
             }
         }
@@ -224,13 +227,7 @@ impl Session {
             _ => None,
         };
         let (client, what) = called.unwrap_or_else(|| (self.client.clone(), applied(Vec::new())));
-        self.entries.push(Entry {
-            line: line.clone(),
-            client,
-            position: world.position(),
-            at: world.now(),
-            what,
-        });
+        self.entries.push(Entry::new(&line, client, what, world));
         Some(line)
     }
 
@@ -289,15 +286,20 @@ impl Session {
         let mut rng = Rng::new(world.position() ^ world.now().nanos()).fork(line);
         template::expand_templates(&mut invocation, &facts, &mut rng);
         world_facts::connection(world, console, &mut invocation);
-        if invocation.verb == Verb::ObjectPut {
-            let named = |file: &&Arc<File>| Some(file.name.as_str()) == invocation.arg(1);
-            let file = self.files.iter().find(named).cloned();
-            invocation.set_file(file);
+        let path = invocation.arg(1).filter(|_| invocation.verb == Verb::ObjectPut);
+        let file = path.or_else(|| invocation.text("config")).and_then(|path| self.file(path));
+        invocation.set_file(file.cloned());
+        if self.may_ask {
+            invocation.set("@terminal", "true");
         }
         let mut run = script(&invocation, &[], world.now());
         let call = match scripts::run(&mut run, &invocation) {
             Err(Stop::Ask(call, _)) => *call,
-            Err(Stop::Waiting | Stop::Failed) => return Ok((fixed(run.into_lines(), false), None)),
+            Err(Stop::Waiting | Stop::Failed) => {
+                let questions = run.take_questions();
+                let output = Output { questions, ..Output::new(run.into_lines(), State::Failed) };
+                return Ok((EntryKind::Fixed(output), None));
+            }
             Ok(()) => return Ok((fixed(run.into_lines(), true), None)),
         };
         let input = Input::Call { client: client.to_owned(), call: call.clone() };
@@ -384,9 +386,9 @@ fn does_same(one: &Call, other: &Call) -> bool {
 
 fn fixed(lines: Vec<Line>, fine: bool) -> EntryKind {
     let state = if fine { State::Done } else { State::Failed };
-    EntryKind::Fixed(Output { lines, state, err_code: None, next: None })
+    EntryKind::Fixed(Output::new(lines, state))
 }
 
 fn applied(lines: Vec<Line>) -> EntryKind {
-    EntryKind::Applied(Output { lines, state: State::Done, err_code: None, next: None })
+    EntryKind::Applied(Output::new(lines, State::Done))
 }

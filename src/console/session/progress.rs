@@ -126,7 +126,7 @@ impl Session {
     /// Returns the output of an entry in this state of the world.
     pub fn render(&self, entry: &Entry, world: &World) -> Output {
         if !entry.is_visible_at(world.position()) {
-            return Output { lines: Vec::new(), state: State::NotYet, err_code: None, next: None };
+            return Output::new(Vec::new(), State::NotYet);
         }
         match &entry.what {
             EntryKind::Fixed(output) | EntryKind::Applied(output) => output.clone(),
@@ -176,6 +176,7 @@ impl Session {
         let result = scripts::run(&mut run, invocation);
         let all_used = run.used() == ops.len();
         lasting = (lasting || run.is_continuous()) && !run.is_ending();
+        let questions = run.take_questions();
         let mut lines = run.into_lines();
         let waiting = if lasting { State::Listening } else { State::Running };
         let mut wakes = None;
@@ -206,13 +207,14 @@ impl Session {
             Outcome::NoResponders => Some(NO_RESPONDERS),
             other => Some(other.error()?.err_code),
         });
-        (Output { lines, state, err_code, next }, wakes)
+        (Output { lines, state, err_code, next, questions }, wakes)
     }
 }
 
 pub(super) fn script<'a>(invocation: &'a Invocation, views: &'a [OpView<'a>], at: Time) -> Run<'a> {
     let timeout = invocation.span("timeout").filter(|timeout| *timeout != TIMEOUT);
     let run = Run::new(views, at, invocation.domain(), timeout);
+    let run = if invocation.on("@terminal") { run.at_terminal() } else { run };
     if invocation.client.is_some() { run.for_app() } else { run }
 }
 

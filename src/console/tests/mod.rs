@@ -10,6 +10,7 @@ mod invocations;
 mod kv;
 mod mirrors;
 mod object;
+mod terminal;
 mod trace;
 
 use super::{Output, Session, State};

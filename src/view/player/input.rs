@@ -97,28 +97,42 @@ impl Player {
         }
     }
 
-    /// Enters a line in the console.
+    /// Enters a complete line in the console, as a form or a button does. It asks no questions; see
+    /// [`Self::type_text`].
     pub fn enter(&mut self, line: &str) {
-        self.finish_pending_work();
+        self.await_turn(line);
         self.lines.push(line);
+        let mut console = self.playback.timeline().console().clone();
+        let inputs = console.enter(line, self.world());
+        self.run_command(console, inputs);
+    }
+
+    /// Goes to the moment at which a line can run.
+    pub(super) fn await_turn(&mut self, line: &str) {
+        self.finish_pending_work();
         // As in a shell, a command waits for the one before. A fault does not.
         if self.playback.shows_highlights() && !line.trim_start().starts_with("fault") {
             self.await_answer();
         }
+    }
+
+    /// Takes a copy of the console in which a command has started, and plays that command.
+    pub(super) fn run_command(&mut self, mut console: Session, inputs: Vec<Input>) {
+        let mut awaited = console.take_wait_condition();
         // Only a line that does something may start a new branch.
-        let mut console = self.playback.timeline().console().clone();
-        let inputs = console.enter(line, self.world());
-        let awaited = console.take_wait_condition();
         if inputs.is_empty() {
             self.playback.set_console(console);
         } else {
             self.playback.set_stepping(false);
             self.act(true, |player| {
                 player.apply_console_inputs(console, inputs);
+                player.start_beside();
+                awaited = player.playback.console_mut().0.take_wait_condition();
                 player.playback.poll_console();
             });
         }
         if let Some(condition) = awaited {
+            self.finish_pending_work();
             self.playback.run_until(&condition);
         }
         self.after_change();
@@ -130,8 +144,12 @@ impl Player {
         found.map(str::to_owned)
     }
 
-    /// Interrupts the console's latest line.
+    /// Interrupts the console's latest line, and drops the commands that wait for it.
     pub(super) fn interrupt(&mut self) {
+        let (console, world) = self.playback.console_mut();
+        if self.terminal.cancel(console, world) {
+            return;
+        }
         let mut console = self.playback.timeline().console().clone();
         let inputs = console.interrupt(self.world());
         if inputs.is_empty() {
@@ -142,7 +160,7 @@ impl Player {
 
     /// Takes the console's new state and applies its inputs; shows a notice for one that is no longer
     /// possible.
-    fn apply_console_inputs(&mut self, console: Session, inputs: Vec<Input>) {
+    pub(super) fn apply_console_inputs(&mut self, console: Session, inputs: Vec<Input>) {
         self.playback.set_console(console);
         for input in inputs {
             match self.world().check(&input) {

@@ -31,13 +31,14 @@ mod reach;
 mod replay;
 mod scale;
 mod session;
+mod terminal;
 mod timeline;
 mod under_way;
 mod view_state;
 
 use crate::client::object::Content;
 use crate::client::{Activity, Client};
-use crate::console::LineHistory;
+use crate::console::{LineHistory, Terminal};
 use crate::world::World;
 
 use super::actions::buttons;
@@ -77,6 +78,10 @@ pub struct Player {
     divergence: Option<Divergence>,
     /// The lines typed before, on any branch.
     lines: LineHistory,
+    /// The typed commands that ask or wait, on any branch.
+    terminal: Terminal,
+    /// True if the last of these has changed the world.
+    awaits_effects: bool,
     notice: Option<String>,
     /// The files that programs can open.
     files: Vec<Content>,
@@ -100,6 +105,8 @@ impl Player {
             reading_ms: 0.0,
             divergence: None,
             lines: LineHistory::default(),
+            terminal: Terminal::default(),
+            awaits_effects: false,
             notice: None,
             files: Vec::new(),
             silent_ms: 0.0,
@@ -209,6 +216,9 @@ impl Player {
         }
         self.playback.wake_console();
         self.after_change();
+        if self.is_command_due() {
+            self.start_next_command();
+        }
         self.playback.avoid_wrong_question();
         self.playback.fade_feedback();
         self.is_active()
@@ -218,7 +228,7 @@ impl Player {
     /// animation frames are needed.
     pub fn is_active(&self) -> bool {
         let fades = self.playback.feedback().is_active(self.view.reduced_motion());
-        self.is_showing() || fades || self.is_restoring()
+        self.is_showing() || fades || self.is_restoring() || self.is_command_due()
     }
 
     /// Returns whether it shows or computes the next events, so that the user has to wait.
@@ -318,6 +328,7 @@ impl Player {
             self.playback.reveal_lesson();
         }
         if self.lookahead.is_none() && !self.is_restoring() {
+            self.poll_terminal();
             self.select_successor();
             self.playback.mark_seen();
             self.playback.announce_caption();

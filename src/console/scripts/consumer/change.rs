@@ -5,6 +5,7 @@ use serde::Serialize;
 use crate::console::format::pretty_json;
 use crate::console::scripts::Invocation;
 use crate::console::scripts::differences::print_differences;
+use crate::console::scripts::settings::{consumer_questions, from_file};
 use crate::console::scripts::stream::{confirm, is_token};
 use crate::console::scripts::{Run, ScriptResult};
 use crate::nats::api::response::SuccessResponse;
@@ -18,8 +19,15 @@ const FAILED: &str = "Consumer creation failed";
 
 /// `nats consumer add`
 pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    let questions = consumer_questions(line);
+    if run.has_terminal() && !questions.is_empty() {
+        // The stream is the first argument, and the answers would be wasted without it.
+        pick_stream(run, line)?;
+        run.prompt(questions)?;
+    }
+    let file = from_file::<ConsumerConfig>(run, line)?;
     let name = line.arg(1).unwrap_or_default();
-    if name.is_empty() && !line.on("ephemeral") {
+    if name.is_empty() && !line.on("ephemeral") && file.is_none() {
         let why = "cannot prompt for user input without a terminal";
         let stop = run.fail(format!("could not request durable name: {why}"));
         let stream = line.arg(0).unwrap_or("ORDERS");
@@ -30,12 +38,19 @@ pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         return Err(run.fail("durable name can not contain '.', '*', '>'"));
     }
     let mut new = config::defaults(name, line);
+    if let Some(file) = &file {
+        new = match name {
+            "" if file.name.is_empty() => named(file, &file.durable_name),
+            "" => own(file),
+            name => named(file, name),
+        };
+    }
     let set = config::apply(&mut new, line).and_then(|()| config::create(&mut new, line, run.at()));
     run.check("", set)?;
     let stream = pick_stream(run, line)?.config.name.clone();
     let created = create(run, &stream, &new)?;
     print_info(run, line, &created);
-    if !line.on("defaults") {
+    if !line.on("defaults") && file.is_none() {
         run.hint("Everything else has its default. The real CLI asks for it.");
     }
     Ok(())
@@ -76,7 +91,8 @@ pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         return Err(run.fail("only durable consumers can be edited"));
     }
     let old = own(&consumer.config);
-    let mut new = old.clone();
+    let file = from_file::<ConsumerConfig>(run, line)?;
+    let mut new = file.map_or_else(|| old.clone(), |file| named(&file, name));
     let set = config::apply(&mut new, line);
     run.check(&format!("could not create new configuration for Consumer {name}"), set)?;
     if !new.backoff.is_empty() && new.ack_wait != old.ack_wait {
@@ -85,7 +101,7 @@ pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if !print_differences(run, &old, &new) || line.on("dry-run") {
         return Ok(());
     }
-    confirm(run, line)?;
+    confirm(run, line, &format!("Really edit Consumer {} > {name}", consumer.stream_name))?;
     let updated = create(run, &consumer.stream_name, &new)?;
     print_info(run, line, &updated);
     Ok(())
@@ -94,8 +110,12 @@ pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 /// `nats consumer rm`
 pub(crate) fn rm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if !line.on("force") {
-        pick(run, line)?;
-        return confirm(run, line);
+        let info = pick(run, line)?;
+        return confirm(
+            run,
+            line,
+            &format!("Really delete Consumer {} > {}", info.stream_name, info.name),
+        );
     }
     let names = (line.arg(0).filter(|s| is_token(s)), line.arg(1).filter(|s| is_token(s)));
     let (Some(stream), Some(name)) = names else {
@@ -135,6 +155,11 @@ fn own(config: &ConsumerConfig) -> ConsumerConfig {
     let mut config = config.clone();
     config.metadata.retain(|name, _| !name.starts_with("_nats."));
     config
+}
+
+/// Returns a configuration for the durable consumer of this name.
+fn named(config: &ConsumerConfig, name: &str) -> ConsumerConfig {
+    ConsumerConfig { name: name.to_owned(), durable_name: name.to_owned(), ..own(config) }
 }
 
 fn print_info(run: &mut Run<'_>, line: &Invocation, info: &ConsumerInfo) {

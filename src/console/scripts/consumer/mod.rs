@@ -41,7 +41,11 @@ pub(super) fn pick(run: &mut Run<'_>, line: &Invocation) -> ScriptResult<Consume
         let again = load(run, &stream, name)?;
         return run.check(&format!("could not load Consumer {stream} > {name}"), again);
     }
+    if name.is_empty() {
+        run.select("Select a Consumer", &known)?;
+    }
     let why = match name {
+        "" if run.has_terminal() => "no Consumers are defined".to_owned(),
         "" => "cannot pick a Consumer without a terminal and no Consumer name supplied".to_owned(),
         name => format!("unknown consumer {} > {}", quoted(&stream), quoted(name)),
     };

@@ -41,7 +41,7 @@ pub(crate) fn pause(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         }
         None => ClientTime::from(run.at() + PAUSE),
     };
-    confirm(run, line)?;
+    confirm(run, line, &format!("Really pause Consumer {} > {}", info.stream_name, info.name))?;
     let (stream, name) = (&info.stream_name, &info.name);
     let paused = send_pause(run, stream, name, Some(&until))?;
     if !paused.paused {
@@ -61,7 +61,7 @@ pub(crate) fn resume(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if !info.paused {
         return Err(run.fail("consumer is not paused"));
     }
-    confirm(run, line)?;
+    confirm(run, line, &format!("Really resume Consumer {} > {}", info.stream_name, info.name))?;
     let (stream, name) = (&info.stream_name, &info.name);
     send_pause(run, stream, name, None)?;
     let left = Span(u64::try_from(info.pause_remaining).unwrap_or(0));
@@ -105,12 +105,17 @@ pub(crate) fn unpin(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         (Some(group), _) => group,
         (None, [one]) => one,
         (None, several) => {
+            run.select("Select a Group", several)?;
             let stop = run.fail("cannot prompt for user input without a terminal");
             run.hint(format!("Name one of the groups: {}.", several.join(", ")));
             return Err(stop);
         }
     };
-    confirm(run, line)?;
+    confirm(
+        run,
+        line,
+        &format!("Really unpin the client of Consumer {} > {}", info.stream_name, info.name),
+    )?;
     let (stream, name) = (&info.stream_name, &info.name);
     let done: Result<EmptyResponse, String> =
         run.api(&format!("CONSUMER.UNPIN.{stream}.{name}"), to_json_text(&Body { group }))?;

@@ -4,6 +4,7 @@ use crate::client::kv::{Bucket, KvResult, Op, OpKind};
 use crate::console::columns::Columns;
 use crate::console::format::{comma, ibytes};
 use crate::console::scripts::Invocation;
+use crate::console::scripts::stream::select_bucket;
 use crate::console::table::Table;
 use crate::nats::api::{Compression, SourceInfo, Storage, StreamConfig, StreamInfo};
 use crate::nats::time::go_duration;
@@ -11,7 +12,7 @@ use crate::nats::time::go_duration;
 use super::super::show::{ago, date, nanos, replicas, storage};
 use super::super::stream_list::all;
 use super::super::{Run, ScriptResult};
-use super::{ask, confirm, op, status};
+use super::{ask, op, status};
 
 /// `nats kv add`
 pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
@@ -95,6 +96,7 @@ fn apply(bucket: &mut Bucket, line: &Invocation) -> Result<(), String> {
 /// `nats kv info`
 pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if line.arg(0).is_none() {
+        select_bucket(run, "KV_")?;
         let stop = run.fail("cannot prompt for user input without a terminal");
         run.hint("Add the name of the bucket. 'nats kv ls' lists all buckets.");
         return Err(stop);
@@ -175,7 +177,11 @@ fn origin(block: &mut Columns, name: &str, info: &SourceInfo) {
 
 /// `nats kv compact`
 pub(crate) fn compact(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    confirm(run, line)?;
+    run.confirm(
+        line,
+        "",
+        &format!("Purge the history of deleted keys in {}", line.arg(0).unwrap_or_default()),
+    )?;
     if let KvResult::Purged(keys) = ask(run, op(OpKind::PurgeDeletes, line))? {
         run.hint(match keys {
             0 => "There are no deleted keys. (The real CLI prints nothing.)".to_owned(),

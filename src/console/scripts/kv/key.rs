@@ -6,7 +6,7 @@ use crate::kernel::Span;
 
 use super::super::{Run, ScriptResult};
 use super::read::{shortened, table, value};
-use super::{ask, confirm, entries, key_op, op};
+use super::{ask, entries, key_op, op};
 
 /// Returns the value in a line of this command; if there is none, the real CLI reads it from its input.
 fn value_arg<'l>(run: &mut Run<'_>, line: &'l Invocation, command: &str) -> ScriptResult<&'l str> {
@@ -21,6 +21,12 @@ fn value_arg<'l>(run: &mut Run<'_>, line: &'l Invocation, command: &str) -> Scri
 /// Returns the TTL of a key or marker; to the CLI, 0 means none.
 fn ttl(line: &Invocation) -> Option<Span> {
     line.span("ttl").filter(|ttl| *ttl > Span::ZERO)
+}
+
+/// Returns the key or the bucket that a line names, for a question.
+fn subject(line: &Invocation) -> String {
+    let bucket = line.arg(0).unwrap_or_default();
+    line.arg(1).map_or_else(|| format!("bucket {bucket}"), |key| format!("key {bucket} > {key}"))
 }
 
 /// `nats kv put`
@@ -50,7 +56,7 @@ pub(crate) fn update(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 
 /// `nats kv del`: deletes a key, or the bucket if no key is given.
 pub(crate) fn del(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    confirm(run, line)?;
+    run.confirm(line, "", &format!("Delete {}", subject(line)))?;
     let bucket = line.arg(0).unwrap_or_default();
     match line.arg(1) {
         Some(key) => {
@@ -69,7 +75,7 @@ pub(crate) fn del(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 
 /// `nats kv purge`
 pub(crate) fn purge(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    confirm(run, line)?;
+    run.confirm(line, "", &format!("Purge {}", subject(line)))?;
     ask(run, Op { ttl: ttl(line), ..key_op(OpKind::Purge, line) })?;
     let (bucket, key) = (line.arg(0).unwrap_or_default(), line.arg(1).unwrap_or_default());
     run.hint(format!(
@@ -94,7 +100,7 @@ pub(crate) fn revert(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.print(shortened(&value(old)));
         run.print("");
     }
-    confirm(run, line)?;
+    run.confirm(line, "", &format!("Really revert {} to revision {revision}", subject(line)))?;
     ask(run, key_op(OpKind::Update, line).value(&old.text()).revision(last.revision))?;
     let now = entries(run, key_op(OpKind::History, line))?;
     table(run, line, now);

@@ -117,13 +117,3 @@ fn status<'a>(run: &mut Run<'a>, line: &Invocation) -> ScriptResult<&'a StreamIn
 fn created(entry: &Entry) -> String {
     date(ServerTime(entry.created))
 }
-
-/// Fails unless the line has `--force`: this console cannot ask for confirmation.
-fn confirm(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    if line.on("force") {
-        return Ok(());
-    }
-    let stop = run.fail("cannot ask for confirmation without a terminal");
-    run.hint("Add -f to confirm.");
-    Err(stop)
-}

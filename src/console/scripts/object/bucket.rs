@@ -2,12 +2,13 @@
 
 use crate::client::object::{BucketConfig, ObjectError, ObjectResult, Op, OpKind, name};
 use crate::console::scripts::Invocation;
+use crate::console::scripts::stream::confirm;
 use crate::console::scripts::{Run, ScriptResult};
 use crate::kernel::Span;
 use crate::nats::api::{Compression, Placement, Storage, StreamConfig, StreamInfo, to_json_text};
 
 use super::super::kv::in_use;
-use super::{confirm, done, failed, op, show, tried};
+use super::{done, failed, op, show, tried};
 
 /// `nats object add`
 pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
@@ -86,7 +87,7 @@ fn pair(text: &str) -> (String, String) {
 /// `nats object seal`
 pub(crate) fn seal(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
-    confirm(run, line.on("force"), "could not obtain confirmation: ")?;
+    confirm(run, line, &format!("Really seal Bucket {bucket}, for ever"))?;
     done(run, op(OpKind::Seal, bucket, ""))?;
     run.print(format!("{bucket} has been sealed"));
     print_bucket(run, bucket)

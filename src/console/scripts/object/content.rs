@@ -6,6 +6,7 @@ use std::sync::Arc;
 use crate::client::Dialect;
 use crate::client::object::{Content, MAX_SIZE, ObjectMeta};
 use crate::console::format::quoted;
+use crate::console::question::Question;
 use crate::console::scripts::Invocation;
 use crate::console::scripts::{Run, ScriptResult};
 
@@ -28,6 +29,7 @@ pub(super) fn content(run: &mut Run<'_>, line: &Invocation) -> ScriptResult<Cont
     if let Some(file) = line.file() {
         return Ok(Content::File(Arc::clone(file)));
     }
+    run.prompt(line.arg(1).map(Question::file_or_sample))?;
     let stop = match line.arg(1) {
         Some(file) => run.fail(format!("path {} does not exist", quoted(file))),
         None => run.fail("there is nothing to put"),

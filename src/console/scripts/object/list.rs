@@ -6,6 +6,7 @@ use crate::console::format::{comma, ibytes};
 use crate::console::scripts::Invocation;
 use crate::console::scripts::run::describe_failure;
 use crate::console::scripts::show::{ago, date};
+use crate::console::scripts::stream::select_bucket;
 use crate::console::scripts::stream_list::all;
 use crate::console::scripts::subscribe::{end, numbered_messages};
 use crate::console::scripts::{Run, ScriptResult};
@@ -20,6 +21,7 @@ pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     let Some(object) = line.arg(1) else {
         if bucket.is_empty() {
+            select_bucket(run, "OBJ_")?;
             let stop = run.fail("cannot prompt for user input without a terminal");
             run.hint("All buckets: `nats object ls`");
             return Err(stop);

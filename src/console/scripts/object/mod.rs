@@ -61,13 +61,3 @@ fn failed(run: &mut Run<'_>, why: &ObjectError) -> Stop {
     }
     stop
 }
-
-/// Fails unless `force` is set: this console cannot ask for confirmation.
-fn confirm(run: &mut Run<'_>, force: bool, before: &str) -> ScriptResult {
-    if force {
-        return Ok(());
-    }
-    let stop = run.fail(format!("{before}cannot ask for confirmation without a terminal"));
-    run.hint("Add -f to confirm.");
-    Err(stop)
-}

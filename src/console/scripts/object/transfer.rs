@@ -3,12 +3,13 @@
 use crate::client::object::{ObjectError, ObjectResult, Op, OpKind};
 use crate::console::format::{duration, ibytes};
 use crate::console::scripts::Invocation;
+use crate::console::scripts::stream::confirm;
 use crate::console::scripts::{Run, ScriptResult};
 use crate::kernel::Span;
 
 use super::bucket::print_bucket;
 use super::content::{content, meta};
-use super::{confirm, done, failed, op, show, tried};
+use super::{done, failed, op, show, tried};
 
 /// `nats object put`
 pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
@@ -22,12 +23,12 @@ pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         return Err(run.fail("--chunk-size has to be between 0 and 4 GiB"));
     }
     super::content::check_metadata(run, line)?;
-    let content = content(run, line)?;
-    match tried(run, Op { show_deleted: true, ..op(OpKind::Info, bucket, name) })? {
+    let (content, name) = (content(run, line)?, clean(name));
+    match tried(run, Op { show_deleted: true, ..op(OpKind::Info, bucket, &name) })? {
         Ok((ObjectResult::Info(info, at), _)) if !info.deleted && !line.on("force") => {
             run.print_all(show::object(&info, at));
             run.print("");
-            confirm(run, false, "could not obtain confirmation: ")?;
+            confirm(run, line, &format!("Replace existing file {bucket} > {name}"))?;
         }
         Ok(_) | Err(ObjectError::NotFound | ObjectError::BadMeta) => {}
         Err(why) => return Err(failed(run, &why)),
@@ -36,7 +37,7 @@ pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         meta: Some(meta(line).into()),
         content: Some(content),
         bound: true,
-        ..op(OpKind::Put, bucket, &clean(name))
+        ..op(OpKind::Put, bucket, &name)
     };
     if let (ObjectResult::Stored(info), at) = done(run, put)? {
         run.print("");
@@ -90,14 +91,14 @@ pub(crate) fn del(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     let Some(name) = line.arg(1) else {
         done(run, op(OpKind::Status, bucket, ""))?;
-        confirm(run, line.on("force"), "")?;
+        run.confirm(line, "", &format!("Delete bucket {bucket} and all its files"))?;
         done(run, op(OpKind::Remove, bucket, ""))?;
         run.hint(format!("Bucket {bucket} was removed. (The real CLI prints nothing.)"));
         return Ok(());
     };
     if !line.on("force") {
         done(run, op(OpKind::Info, bucket, name))?;
-        return confirm(run, false, "");
+        return run.confirm(line, "", &format!("Delete file {bucket} > {name}"));
     }
     done(run, op(OpKind::Delete, bucket, name))?;
     run.print(format!("Removed {bucket} > {name}"));

@@ -295,6 +295,11 @@ impl Playback {
         console.echo(input, world)
     }
 
+    /// Returns the console of the current branch, and the world that it works on.
+    pub(super) fn console_mut(&mut self) -> (&mut Session, &World) {
+        self.timeline.console_mut()
+    }
+
     /// Replaces the console of the current branch.
     pub(super) fn set_console(&mut self, console: Session) {
         *self.timeline.console_mut().0 = console;

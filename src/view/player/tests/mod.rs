@@ -18,6 +18,7 @@ mod reload;
 mod restore;
 mod sandbox;
 mod steps;
+mod terminal;
 mod tracing;
 
 use super::*;

@@ -1,0 +1,79 @@
+//! Blocks and questions at the console, while the player plays.
+
+use super::*;
+use crate::view::Pace;
+use crate::world::scenes::one_order;
+
+fn player() -> Player {
+    Player::new(World::new(one_order()).unwrap())
+}
+
+/// Gives the player ticks until it asks or has started all commands, and for what it then shows.
+fn watch(player: &mut Player) {
+    for _ in 0..5_000 {
+        let is_over = player.terminal().waiting() == 0 || player.terminal().question().is_some();
+        if !player.tick(100.0) || is_over && player.playback.mode() == Mode::Clock {
+            return;
+        }
+    }
+    panic!("it never comes to rest");
+}
+
+fn printed(player: &Player) -> String {
+    let lines = player.console_output().into_iter().flat_map(|(_, output)| output.lines);
+    lines.map(|line| line.text + "\n").collect()
+}
+
+#[test]
+fn a_block_waits_for_its_commands_and_for_answers_at_any_pace() {
+    let by_clock = PlayerCommand::SetPace(Pace::Clock { speed: 1.0 });
+    let [moving, still] = [false, true].map(PlayerCommand::SetReducedMotion);
+    for setting in [moving, still, by_clock] {
+        let mut player = player();
+        player.dispatch(setting);
+        let began = player.world().now();
+        player.type_text("sub a &\nsleep 2\nstream add A\npub -J a hi && stream rm A\nstream ls");
+        for (question, answer) in [("Subjects", "a"), ("Use the", ""), ("Really delete", "y")] {
+            watch(&mut player);
+            let asked = player.terminal().question().map(|asked| asked.text.as_str());
+            assert!(asked.is_some_and(|it| it.starts_with(question)), "{}", printed(&player));
+            player.type_text(answer);
+        }
+        watch(&mut player);
+        let output = printed(&player);
+        for part in ["Received on \"a\"", "Stored in Stream: A", "A was removed", "ORDERS"] {
+            assert!(output.contains(part), "{part}: {output}");
+        }
+        assert!(player.world().now() >= began + Span::secs(2));
+        assert!(player.recall("", true).unwrap().starts_with("sub a &"), "answers are not kept");
+    }
+}
+
+#[test]
+fn a_pause_holds_a_block_and_an_interrupt_drops_it() {
+    let mut player = player();
+    player.type_text("pub -J orders.new 1\npub -J orders.new 2");
+    player.dispatch(PlayerCommand::Pause);
+    watch(&mut player);
+    assert_eq!(player.terminal().waiting(), 1);
+    player.dispatch(PlayerCommand::Interrupt);
+    assert_eq!(player.terminal().waiting(), 0);
+    assert!(printed(&player).contains("One more command was not run."));
+}
+
+#[test]
+fn a_command_in_the_background_starts_together_with_the_next() {
+    let mut player = player();
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    player.type_text("c add ORDERS w --pull; c next ORDERS w & pub orders.new late");
+    watch(&mut player);
+    assert!(printed(&player).contains("\nlate\n"), "{}", printed(&player));
+}
+
+#[test]
+fn a_line_that_was_not_typed_asks_nothing() {
+    let mut player = player();
+    player.enter("nats stream add A");
+    watch(&mut player);
+    assert!(printed(&player).contains("Stream A was created"));
+}
