@@ -149,6 +149,19 @@ journey("a link is cut and healed", async (page) => {
   await page.locator(".server.paused").waitFor({ state: "detached" });
 }, still);
 
+journey("a pasted block runs in order, and waits for typed and clicked answers", async (page) => {
+  await type(page, "$ nats stream add \\\n  NOTES\nStream created\n$ echo hi | nats pub -J notes.a # one");
+  const question = page.getByTestId("console-question");
+  await question.getByText("Subjects").waitFor();
+  await type(page, "notes.*");
+  await question.getByRole("button", { name: "Yes" }).click();
+  await printed(page, /Stored in Stream: NOTES Sequence: 1/);
+  await type(page, "nats stream rm NOTES");
+  await question.getByText("Really delete Stream NOTES").waitFor();
+  await page.locator("#console-input").press("Escape");
+  await printed(page, /Cancelled/);
+}, still);
+
 journey("the console completes, remembers and corrects", async (page) => {
   await openTab(page, "Console");
   const input = page.locator("#console-input");

@@ -1,9 +1,12 @@
 //! The console: a prompt for the `nats` command language.
 
-use leptos::html::{Div, Input as InputElement};
+use std::sync::Arc;
+
+use leptos::html::{Div, Textarea};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
+use crate::client::object::File;
 use crate::console::{LineKind, State};
 
 use crate::app::actions::command_link::with_command_links;
@@ -11,13 +14,18 @@ use crate::app::browser::download::save;
 use crate::app::browser::focus;
 use crate::app::state::handle::PlayerHandle;
 
+use super::console_question::{give_files, question, waiting};
+
+/// The most lines of a pasted block that the input shows at once.
+const MOST_ROWS: usize = 5;
+
 /// The console panel.
 #[component]
 pub(crate) fn Console() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let line = RwSignal::new(String::new());
     let options = RwSignal::new(Vec::<String>::new());
-    let (output, input) = (NodeRef::<Div>::new(), NodeRef::<InputElement>::new());
+    let (output, input) = (NodeRef::<Div>::new(), NodeRef::<Textarea>::new());
     let printed = Memo::new(move |_| {
         player.console_version.track();
         player
@@ -32,10 +40,16 @@ pub(crate) fn Console() -> impl IntoView {
                     (!running).then(|| player.download_of_line(entry.position)).flatten();
                 let download = download.map(|(name, _)| (entry.position, name));
                 let (client, typed) = entry.prompt();
-                (client.to_owned(), typed.to_owned(), lines, running, download)
+                let prompt = if entry.is_answer { "?".to_owned() } else { format!("{client}>") };
+                (prompt, typed.to_owned(), lines, running, download, entry.written.clone())
             })
             .collect::<Vec<_>>()
     });
+    let asked = Memo::new(move |_| {
+        player.console_version.track();
+        player.console_question()
+    });
+    let is_asking = move || asked.with_untracked(Option::is_some);
     // The line that a lesson is about is marked and scrolled to.
     let wanted = Memo::new(move |_| player.model.read().lesson.as_ref()?.line.clone());
     let is_wanted =
@@ -43,6 +57,7 @@ pub(crate) fn Console() -> impl IntoView {
     Effect::new(move |_| {
         printed.track();
         wanted.track();
+        asked.track();
         if let Some(output) = output.get() {
             request_animation_frame(move || show_last(&output));
         }
@@ -69,9 +84,10 @@ pub(crate) fn Console() -> impl IntoView {
     let submit = move || {
         let text = line.get_untracked();
         options.set(Vec::new());
-        if !text.trim().is_empty() {
+        // An empty answer takes the default.
+        if !text.trim().is_empty() || is_asking() {
             line.set(String::new());
-            player.enter_line(&text);
+            player.type_text(&text);
         }
     };
     let complete = move || {
@@ -82,16 +98,24 @@ pub(crate) fn Console() -> impl IntoView {
         }
         options.set(if found.len() > 1 { found } else { Vec::new() });
     };
+    // In a block, the arrow keys move between its lines first.
+    let is_at_edge = move |is_top: bool| {
+        let caret = input.get_untracked().and_then(|input| input.selection_start().ok().flatten());
+        let text: Vec<u16> = line.get_untracked().encode_utf16().collect();
+        let (before, after) = text.split_at(text.len().min(caret.unwrap_or(0) as usize));
+        let beyond = if is_top { before } else { after };
+        !beyond.contains(&u16::from(b'\n'))
+    };
     let on_key = move |event: web_sys::KeyboardEvent| match event.key().as_str() {
-        "Enter" => {
+        "Enter" if !event.shift_key() && !line.get_untracked().ends_with(" \\") => {
             event.prevent_default();
             submit();
         }
-        "Tab" if !event.shift_key() && !line.get_untracked().is_empty() => {
+        "Tab" if !event.shift_key() && !line.get_untracked().is_empty() && !is_asking() => {
             event.prevent_default();
             complete();
         }
-        "ArrowUp" | "ArrowDown" => {
+        "ArrowUp" | "ArrowDown" if is_at_edge(event.key() == "ArrowUp") => {
             event.prevent_default();
             let older = event.key() == "ArrowUp";
             if let Some(found) = player.recall(&line.get_untracked(), older) {
@@ -99,14 +123,36 @@ pub(crate) fn Console() -> impl IntoView {
             }
         }
         "c" if event.ctrl_key() => player.interrupt(),
+        "Escape" if is_asking() => player.interrupt(),
         "Escape" => {
             options.set(Vec::new());
             focus::to_stage();
         }
         _ => {}
     };
+    let placeholder = move || match asked.get().map(|asked| asked.default.unwrap_or_default()) {
+        None => "stream ls   (help lists all commands, Tab completes)".to_owned(),
+        Some(default) if default.is_empty() => "Type your answer".to_owned(),
+        Some(default) => format!("Type your answer, or press Enter for {default}"),
+    };
+    let has_files = |event: &web_sys::DragEvent| {
+        event.data_transfer().is_some_and(|data| data.types().includes(&"Files".into(), 0))
+    };
     view! {
-        <div class="console">
+        <div
+            class="console"
+            on:dragover=move |event: web_sys::DragEvent| {
+                if has_files(&event) {
+                    event.prevent_default();
+                }
+            }
+            on:drop=move |event: web_sys::DragEvent| {
+                if has_files(&event) {
+                    event.prevent_default();
+                    give_files(player, event.data_transfer().and_then(|data| data.files()));
+                }
+            }
+        >
             <div
                 class="console__out"
                 node_ref=output
@@ -116,17 +162,18 @@ pub(crate) fn Console() -> impl IntoView {
                 aria-label="Console output"
             >
                 <p class="console__line hint" hidden=move || !printed.with(Vec::is_empty)>
-                    "The nats command line. Try: stream ls · help"
+                    "The nats command line. Try: stream ls · help · or paste commands from a tutorial"
                 </p>
                 {move || {
                     printed
                         .get()
                         .into_iter()
-                        .map(|(client, typed, lines, running, download)| {
+                        .map(|(prompt, typed, lines, running, download, written)| {
+                            let is_remark = typed.is_empty();
                             view! {
                                 <div class="console__entry">
-                                    <div class="console__typed">
-                                        <span class="console__prompt">{format!("{client}>")}</span>
+                                    <div class="console__typed" hidden=is_remark>
+                                        <span class="console__prompt">{prompt}</span>
                                         {typed}
                                     </div>
                                     {lines
@@ -148,6 +195,7 @@ pub(crate) fn Console() -> impl IntoView {
                                         })
                                         .collect_view()}
                                     {download.map(|(position, name)| save_button(player, position, &name))}
+                                    {written.map(file_button)}
                                     {running.then(|| view! { <div class="console__line hint">"…"</div> })}
                                 </div>
                             }
@@ -158,19 +206,24 @@ pub(crate) fn Console() -> impl IntoView {
             <div class="console__options" hidden=move || options.with(Vec::is_empty)>
                 {move || options.get().into_iter().map(|option| view! { <span>{option}</span> }).collect_view()}
             </div>
+            {question(player, asked)}
+            {waiting(player, asked)}
             <div class="console__row">
                 <label class="console__label" for="console-input">
                     <span class="console__client">{move || format!("{}> ", console_client.get())}</span>
-                    "nats"
+                    {move || if asked.with(Option::is_some) { "answer" } else { "nats" }}
                 </label>
-                <input
+                <textarea
                     id="console-input"
                     class="console__input"
-                    type="text"
+                    rows=move || line.with(|text| text.split('\n').count().min(MOST_ROWS))
+                    wrap="off"
+                    enterkeyhint="send"
+                    aria-describedby="console-question"
                     autocomplete="off"
                     autocapitalize="off"
                     spellcheck="false"
-                    placeholder="stream ls   (help lists all commands, Tab completes)"
+                    placeholder=placeholder
                     node_ref=input
                     prop:value=move || line.get()
                     on:input=move |event| {
@@ -178,7 +231,7 @@ pub(crate) fn Console() -> impl IntoView {
                         line.set(event_target_value(&event));
                     }
                     on:keydown=on_key
-                />
+                ></textarea>
             </div>
         </div>
     }.into_any()
@@ -211,4 +264,13 @@ fn save_button(player: PlayerHandle, position: u64, name: &str) -> impl IntoView
             {format!("Download {name}")}
         </button>
     }
+}
+
+/// Returns the button that saves a file that a line wrote.
+fn file_button(file: Arc<File>) -> impl IntoView {
+    let label = format!("Download {}", file.name);
+    let download = move |_| {
+        spawn_local(save(file.name.clone(), file.bytes.iter().cloned().collect(), |_| true));
+    };
+    view! { <button type="button" class="btn" on:click=download>{label}</button> }
 }

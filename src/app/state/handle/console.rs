@@ -1,9 +1,12 @@
 //! The player's console: runs lines, completes and recalls them, and reads their output.
 
+use std::sync::Arc;
+
 use bytes::Bytes;
 use leptos::prelude::*;
 
-use crate::console::{Entry, Output, consequences};
+use crate::client::object::File;
+use crate::console::{Entry, Output, Question, consequences};
 use crate::view::actions::table::is_query;
 use crate::view::{Entity, PlayerCommand};
 use crate::world::Consequence;
@@ -12,7 +15,31 @@ use super::PlayerHandle;
 use crate::app::state::panels::DrawerTab;
 
 impl PlayerHandle {
-    /// Runs a line of the console.
+    /// Takes a text that the user has typed or pasted: commands, or an answer.
+    pub(crate) fn type_text(self, text: &str) {
+        self.state.update_value(|state| state.player.type_text(text));
+        self.refresh();
+    }
+
+    /// Takes a file that the user has given to the console.
+    pub(crate) fn give_file(self, file: &Arc<File>) {
+        // The page may have changed while the file was read.
+        if self.state.try_update_value(|state| state.player.give_file(file)).is_some() {
+            self.refresh();
+        }
+    }
+
+    /// Returns the question of a typed command that waits for an answer.
+    pub(crate) fn console_question(self) -> Option<Question> {
+        self.state.with_value(|state| state.player.terminal().question().cloned())
+    }
+
+    /// Returns the number of typed commands that have not started.
+    pub(crate) fn waiting_commands(self) -> usize {
+        self.state.with_value(|state| state.player.terminal().waiting())
+    }
+
+    /// Runs a complete line of the console, which asks no questions.
     pub(crate) fn enter_line(self, line: &str) {
         self.state.update_value(|state| state.player.enter(line));
         self.refresh();

@@ -26,7 +26,7 @@ fn printed(player: &Player) -> String {
 
 #[test]
 fn a_block_waits_for_its_commands_and_for_answers_at_any_pace() {
-    let by_clock = PlayerCommand::SetPace(Pace::Clock { speed: 1.0 });
+    let by_clock = PlayerCommand::SetPace(Pace::Clock { factor: 1.0 });
     let [moving, still] = [false, true].map(PlayerCommand::SetReducedMotion);
     for setting in [moving, still, by_clock] {
         let mut player = player();
