@@ -115,7 +115,7 @@ fn errors_are_the_clis_with_a_suggestion() {
             "nats counter ls",
             "nats: error: 'counter' is not part of this simulation\nPublish with the header Nats-Incr to a stream with --allow-counter.",
         ),
-        ("nats s add A --config x", "nats: error: --config is not part of this simulation"),
+        ("nats s add A --validate", "nats: error: --validate is not part of this simulation"),
         (
             "nats pub a..b x",
             "nats: error: <subject> takes a subject such as orders.new, not \"a..b\"",

@@ -10,7 +10,7 @@ use crate::nats::go_json;
 
 use super::{Invocation, Run, ScriptResult};
 
-/// A setting that is asked for on request: its flag, its question, its default, and its choices if it has any.
+/// A setting that is asked for on request: its flag, question, default and choices, if any.
 type Setting = (&'static str, &'static str, &'static str, &'static [&'static str]);
 
 const OF_STREAM: &[Setting] = &[

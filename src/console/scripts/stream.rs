@@ -89,7 +89,7 @@ pub(super) fn select_bucket(run: &mut Run<'_>, prefix: &str) -> ScriptResult {
     Err(run.fail("no buckets found"))
 }
 
-/// Asks for the stream and the sequence of a message, as far as a line lacks them and there is someone to ask.
+/// Asks for the stream and the sequence of a message, if a line lacks them and there is someone to ask.
 pub(super) fn ask_for_message(run: &mut Run<'_>, line: &Invocation, text: &str) -> ScriptResult {
     if run.has_terminal() && line.arg(1).is_none() {
         pick(run, line, "could not load Stream")?;

@@ -266,7 +266,7 @@ impl Terminal {
     }
 }
 
-/// Returns whether a command cannot be meant as an answer. A single word can: a stream may be called `events`.
+/// Returns whether a command cannot be meant as an answer. One word can: `events` may be a stream.
 fn is_clearly_a_command(command: &Command) -> bool {
     command.programs.iter().any(|line| {
         let is_valid = || matches!(parse(line), Ok(Parsed::Run(_) | Parsed::Help(_)));
