@@ -7,6 +7,7 @@ use crate::client::object::File;
 use crate::console::Terminal;
 
 use super::Player;
+use super::command::PlayerCommand;
 use super::playback::Mode;
 
 impl Player {
@@ -25,7 +26,7 @@ impl Player {
     pub fn give_file(&mut self, file: &Arc<File>) {
         self.finish_pending_work();
         let is_awaited = self.terminal.question().is_some();
-        self.playback.add_file(file);
+        self.dispatch(PlayerCommand::AddFile(Arc::clone(file)));
         let (console, world) = self.playback.console_mut();
         self.terminal.give_file(file, console, world);
         if is_awaited {
