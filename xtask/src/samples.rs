@@ -1,12 +1,12 @@
 //! The code samples that lessons and the inspector show: Go is compiled, and the other languages run against
-//! the real nats-server.
+//! the real nats-server. Python also runs in the page's runtime, against the engine.
 
 use std::path::Path;
 
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use crate::util::{all, build_binary, files_ending_in, root};
+use crate::util::{all, build_binary, build_example, files_ending_in, root};
 use crate::{clients, tools};
 
 const NATS_GO: &str = "github.com/nats-io/nats.go";
@@ -18,7 +18,20 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
     let lessons = files_ending_in(sh, Path::new("lessons"), ".md")?;
     let folder = root().join("target").join("samples");
     cmd!(sh, "{lesson} programs {folder} {lessons...} tests/clients/samples.md").quiet().run()?;
-    all([compile_go(sh, &folder.join("go")), run_on_real_server(sh, &folder)])
+    all([
+        compile_go(sh, &folder.join("go")),
+        run_on_real_server(sh, &folder),
+        run_as_fragments(sh, &folder),
+    ])
+}
+
+fn run_as_fragments(sh: &Shell, folder: &Path) -> Result<()> {
+    let engine = build_example(sh, "program")?;
+    cmd!(sh, "node --test --test-reporter=spec tests/programs/python-samples.mjs")
+        .env("PROGRAM", engine)
+        .env("SNIPPETS", folder.join("snippets.json"))
+        .run()?;
+    Ok(())
 }
 
 fn run_on_real_server(sh: &Shell, folder: &Path) -> Result<()> {
