@@ -8,6 +8,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::client::program::{Language, ProgramInput, Reply, Turn, UserProgram};
 use crate::kernel::{ProcId, ProcState};
 
@@ -21,12 +23,12 @@ const MAX_ERROR: usize = 500;
 
 /// The number of a worker, unique among those of one [`Workers`].
 #[derive(
-    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize,
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub struct WorkerId(pub u32);
 
 /// A command for the owner of the workers.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(tag = "command", rename_all = "snake_case")]
 pub enum WorkerCommand {
     /// Starts a worker.
@@ -59,6 +61,15 @@ pub enum Gate {
     Answered(Input),
     /// A worker has yet to reply; until then, nothing may happen.
     Closed,
+}
+
+/// One of the two worlds that can have workers at the same time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Side {
+    /// The world that is played.
+    Played,
+    /// The world in which a what-if repeats a run.
+    Repeated,
 }
 
 /// The work of a worker for which the world waits.
@@ -100,7 +111,7 @@ impl Worker {
 pub struct Workers {
     /// The code that the user has chosen to run. No other is ever sent to a worker.
     approved: BTreeSet<Arc<str>>,
-    workers: BTreeMap<ProcId, Worker>,
+    workers: BTreeMap<(Side, ProcId), Worker>,
     spawned: u32,
     commands: Vec<WorkerCommand>,
 }
@@ -111,9 +122,14 @@ impl Workers {
         self.approved.insert(Arc::clone(code));
     }
 
+    /// Returns whether a fragment of code may run.
+    pub fn is_approved(&self, code: &str) -> bool {
+        self.approved.contains(code)
+    }
+
     /// Returns whether all code of a program may run. If not, the world does not wait for it.
     pub fn may_run(&self, program: &UserProgram) -> bool {
-        program.fragments().iter().all(|fragment| self.approved.contains(&fragment.code))
+        program.fragments().iter().all(|fragment| self.is_approved(&fragment.code))
     }
 
     /// Returns the program whose turn the world must wait for.
@@ -136,11 +152,26 @@ impl Workers {
 
     /// Returns what must happen next in a world. If a reply is missing, asks a worker for it.
     pub fn gate(&mut self, world: &World) -> Gate {
+        self.gate_of(Side::Played, world)
+    }
+
+    /// Does the same for the world of a what-if, which has workers of its own.
+    pub(super) fn gate_of_repeat(&mut self, world: &World) -> Gate {
+        self.gate_of(Side::Repeated, world)
+    }
+
+    /// Ends the workers of a what-if.
+    pub fn end_repeat(&mut self) {
+        self.terminate_where(|(side, _)| side == Side::Repeated);
+    }
+
+    fn gate_of(&mut self, side: Side, world: &World) -> Gate {
         let Some((process, program)) = self.due(world) else { return Gate::Open };
-        if self.workers.get(&process).is_none_or(|worker| !worker.follows(program)) {
-            self.spawn(process, program.language());
+        let key = (side, process);
+        if self.workers.get(&key).is_none_or(|worker| !worker.follows(program)) {
+            self.spawn(key, program.language());
         }
-        let Some(worker) = self.workers.get_mut(&process) else { return Gate::Closed };
+        let Some(worker) = self.workers.get_mut(&key) else { return Gate::Closed };
         let answer =
             |does| Gate::Answered(Input::Program { client: world.name(process).into(), does });
         if let Some(reply) = worker.replies.get(program.turns().count().saturating_sub(1)) {
@@ -165,7 +196,7 @@ impl Workers {
     /// Returns the program for whose worker a world waits, and what that does.
     pub fn awaited(&self, world: &World) -> Option<(ProcId, Awaited)> {
         let (process, program) = self.due(world)?;
-        let worker = self.workers.get(&process).filter(|worker| worker.taking.is_some())?;
+        let worker = self.workers.get(&(Side::Played, process)).filter(|worker| worker.taking.is_some())?;
         let awaited = match (worker.replies.len(), program.turns().count()) {
             (done, all) if done >= all => return None,
             (0, _) => Awaited::Start,
@@ -201,8 +232,7 @@ impl Workers {
             world.sim().state(process).is_some_and(|state| state != ProcState::Down)
                 && world.program(process).is_some_and(|program| !program.has_ended())
         };
-        let gone: Vec<ProcId> = self.workers.keys().copied().filter(|id| !is_alive(*id)).collect();
-        gone.into_iter().for_each(|process| self.terminate(process));
+        self.terminate_where(|(side, process)| side == Side::Played && !is_alive(process));
     }
 
     /// Takes the commands that have to be carried out, in order.
@@ -210,19 +240,19 @@ impl Workers {
         std::mem::take(&mut self.commands)
     }
 
-    fn spawn(&mut self, process: ProcId, language: Language) {
-        self.terminate(process);
+    fn spawn(&mut self, key: (Side, ProcId), language: Language) {
+        self.terminate_where(|other| other == key);
         let id = WorkerId(self.spawned);
         self.spawned += 1;
         let (sent, replies) = (Vec::new(), Vec::new());
         let worker = Worker { id, language, sent, replies, taking: None, failure: None };
-        self.workers.insert(process, worker);
+        self.workers.insert(key, worker);
         self.commands.push(WorkerCommand::Spawn { worker: id, language });
     }
 
-    fn terminate(&mut self, process: ProcId) {
-        if let Some(worker) = self.workers.remove(&process).filter(|one| one.failure.is_none()) {
-            self.commands.push(WorkerCommand::Terminate { worker: worker.id });
-        }
+    fn terminate_where(&mut self, is_gone: impl Fn((Side, ProcId)) -> bool) {
+        let gone = self.workers.extract_if(.., |key, _| is_gone(*key)).map(|(_, worker)| worker);
+        let running = gone.filter(|worker| worker.failure.is_none());
+        self.commands.extend(running.map(|worker| WorkerCommand::Terminate { worker: worker.id }));
     }
 }

@@ -45,7 +45,7 @@ use super::actions::buttons;
 use super::base::entity::Entity;
 use super::model::ViewModel;
 use super::query::promotion::successor;
-use command::PlayerCommand;
+use command::{PlayerCommand, ProgramCommand};
 use lesson_runner::Divergence;
 use lookahead::{Lookahead, Until};
 use playback::{Mode, Playback};
@@ -116,6 +116,10 @@ impl Player {
     /// Executes a command.
     pub fn dispatch(&mut self, command: PlayerCommand) {
         if command == PlayerCommand::Cancel {
+            // Nothing could go on without that program's reply.
+            if let Some(program) = self.silent_program().map(str::to_owned) {
+                return self.dispatch(PlayerCommand::Program(ProgramCommand::Stop { program }));
+            }
             self.restore = None;
             self.playback.set_talk(false);
             // A lesson cannot stop halfway.

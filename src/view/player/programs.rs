@@ -2,8 +2,6 @@
 //!
 //! While a program's turn is due, the end of the branch does not move (see [`Workers`]). Whatever wanted to
 //! move it waits, and goes on when the reply comes.
-//!
-//! [`Workers`]: crate::world::Workers
 
 use std::sync::Arc;
 
@@ -12,7 +10,7 @@ use crate::client::program::{Language, ProgramInput, UserProgram};
 use crate::kernel::ProcState;
 use crate::view::model::{Busy, ProgramState};
 use crate::world::faults::CRASH;
-use crate::world::{Awaited, ClientSpec, Input, Role, WorkerCommand, WorkerId};
+use crate::world::{Awaited, ClientSpec, Input, Role, WorkerCommand, WorkerId, Workers};
 
 use super::Player;
 use super::command::ProgramCommand;
@@ -48,6 +46,24 @@ impl Player {
         names
             .find(|name| self.world().process(name).or(head.process(name)).is_none())
             .unwrap_or_default()
+    }
+
+    /// Returns its workers, which a what-if uses too.
+    pub(crate) const fn workers_mut(&mut self) -> &mut Workers {
+        self.playback.workers_mut()
+    }
+
+    /// Takes the workers and files of a player whose place it takes: the page knows only one set of them.
+    pub(crate) fn take_workers_of(&mut self, other: &mut Self) {
+        std::mem::swap(self.workers_mut(), other.workers_mut());
+        std::mem::swap(&mut self.files, &mut other.files);
+    }
+
+    /// Returns the name of the program whose worker has long kept the player waiting, or has yet to start.
+    pub(super) fn silent_program(&self) -> Option<&str> {
+        let (process, what) = self.playback.timeline().awaited()?;
+        let is_silent = what == Awaited::Start || self.silent_ms >= SILENT_MS;
+        is_silent.then(|| self.world().name(process))
     }
 
     fn continue_after_reply(&mut self) {
@@ -178,10 +194,7 @@ impl Player {
     fn stop_inputs(&self, name: &str) -> Vec<Input> {
         let Some((program, state)) = self.program(name) else { return Vec::new() };
         let (timeline, process) = (self.playback.timeline(), self.world().process(name));
-        let is_deaf = !timeline.workers().may_run(program)
-            || timeline.awaited().is_some_and(|(awaited, what)| {
-                Some(awaited) == process && (what == Awaited::Start || self.silent_ms >= SILENT_MS)
-            });
+        let is_deaf = !timeline.workers().may_run(program) || self.silent_program() == Some(name);
         let does = match state {
             _ if !state.is_alive() => return Vec::new(),
             // A frozen process gets no input.

@@ -139,12 +139,15 @@ impl Player {
 
     /// Replays the next slice of the session that is being restored.
     pub(super) fn continue_restore(&mut self) {
+        // The session has the replies of its programs, so no worker is asked.
+        let workers = std::mem::take(self.workers_mut());
         let playback = &mut self.playback;
         if let Some(ended) = self.restore.take_if(|restore| restore.replay.run(playback, SLICE)) {
             self.report_other_version(&ended.link);
             complete_talk(&mut self.playback);
             self.playback.seek(ended.shown);
         }
+        *self.workers_mut() = workers;
     }
 
     /// Shows a notice if the session that was opened from a link differs from the original.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::lesson::link::{Link, LinkedWhatIf};
+use crate::world::Workers;
 use crate::world::what_if::{Change, Repeat, Repeated, Run, Script, Study};
 
 use super::model::Progress;
@@ -40,7 +41,7 @@ pub(super) enum Outcome {
 
 impl Job {
     pub(super) fn new(source: Source, goal: Goal) -> Result<Self, String> {
-        let study = Study::new(Run::clone(&source.run)).map_err(|why| why.to_string())?;
+        let study = Study::new(Run::clone(&source.whole)).map_err(|why| why.to_string())?;
         Ok(Self { source, goal, phase: Phase::Study(Box::new(study)) })
     }
 
@@ -56,10 +57,10 @@ impl Job {
     }
 
     /// Works for this many steps. `seed` is the change to make if the goal has none.
-    pub(super) fn work(mut self, steps: u32, seed: Option<&Change>) -> Result<Outcome, String> {
+    pub(super) fn work(mut self, workers: &mut Workers, steps: u32, seed: Option<&Change>) -> Result<Outcome, String> {
         let has_ended = match &mut self.phase {
             Phase::Study(study) => study.work(steps),
-            Phase::Repeat(_, repeat) => repeat.work(steps),
+            Phase::Repeat(_, repeat) => repeat.work_with(workers, steps),
         };
         if !has_ended {
             return Ok(Outcome::Working(Box::new(self)));
@@ -78,6 +79,11 @@ impl Job {
                 Ok(Outcome::Done(Box::new((source, goal, script, repeat.finish()))))
             }
         }
+    }
+
+    /// Returns whether a worker has to reply before it can go on.
+    pub(super) fn is_waiting(&self) -> bool {
+        matches!(&self.phase, Phase::Repeat(_, repeat) if repeat.is_waiting())
     }
 
     /// Returns how far the work has come, after this many seeds.

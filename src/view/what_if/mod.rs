@@ -32,6 +32,8 @@ pub use seeds::SEEDS;
 
 /// The notice when an action ends a comparison.
 const COMPARISON_ENDED: &str = "You did something new, so the comparison has ended.";
+/// The reason why a run is not repeated whose code came from a link or a saved session.
+const NOT_APPROVED: &str = "It has a program that you have not run on this page. Press Run first.";
 
 /// The comparison of two runs, and the work that leads to it.
 #[derive(Debug, Default)]
@@ -108,7 +110,14 @@ impl WhatIf {
         if let Err(why) = self.continue_job(stage, job, steps) {
             report(stage, &why);
         }
+        self.release_workers(stage);
         self.job.is_some()
+    }
+
+    /// Returns whether its work cannot go on before a worker has replied. The player on the stage has the
+    /// commands for that, and takes the reply.
+    pub fn waits_for_worker(&self) -> bool {
+        self.job.as_ref().is_some_and(Job::is_waiting)
     }
 
     /// Puts the other run of the pair on the stage, at the same time, or at its end.
@@ -136,6 +145,7 @@ impl WhatIf {
 
     /// Ends the comparison if the user has acted. They go on in the run on the stage; their own is kept.
     pub fn follow(&mut self, stage: &mut OnStage<'_>) {
+        self.release_workers(stage);
         let sources = [
             self.pair.as_ref().map(Pair::shown),
             self.job.as_ref().map(|job| &job.source),
@@ -204,8 +214,17 @@ impl WhatIf {
 /// The work.
 impl WhatIf {
     fn start(&mut self, stage: &mut OnStage<'_>, source: Result<Source, String>, goal: Goal) {
-        let job = source.and_then(|source| Job::new(source, goal));
+        let job = source.and_then(|source| match source.is_approved(stage.player.workers_mut()) {
+            true => Job::new(source, goal),
+            false => Err(NOT_APPROVED.to_owned()),
+        });
         self.job = job.inspect_err(|why| report(stage, why)).ok();
+    }
+
+    fn release_workers(&self, stage: &mut OnStage<'_>) {
+        if self.job.is_none() {
+            stage.player.workers_mut().end_repeat();
+        }
     }
 
     fn continue_job(
@@ -215,7 +234,8 @@ impl WhatIf {
         steps: u32,
     ) -> Result<(), String> {
         let next_seed = self.tally.as_ref().and_then(Tally::next_change);
-        let (source, goal, script, repeated) = match job.work(steps, next_seed.as_ref())? {
+        let outcome = job.work(stage.player.workers_mut(), steps, next_seed.as_ref())?;
+        let (source, goal, script, repeated) = match outcome {
             job::Outcome::Working(job) => {
                 self.job = Some(*job);
                 return Ok(());

@@ -42,6 +42,7 @@ impl Parked {
     pub(super) fn exchange(&mut self, stage: &mut OnStage<'_>) {
         self.player.dispatch(PlayerCommand::SetHints(stage.player.hints()));
         self.player.dispatch(PlayerCommand::SetReducedMotion(stage.reduced_motion));
+        self.player.take_workers_of(stage.player);
         swap(&mut self.scene, stage.scene);
         swap(&mut self.player, stage.player);
     }

@@ -2,24 +2,25 @@
 
 use std::sync::Arc;
 
+use crate::client::program::ProgramInput;
 use crate::lesson::Autoplay;
 use crate::lesson::index::DEMOS;
 use crate::lesson::link::{Link, SceneRef};
 use crate::view::player::Player;
-use crate::world::Input;
 use crate::world::what_if::Run;
+use crate::world::{Input, Workers};
 
 /// The name of a run that has no change.
 const ORIGINAL: &str = "original";
-/// The reason why a run with a user's program is not repeated. Its recorded replies would not fit.
-const HAS_PROGRAM: &str = "It has a program of yours. To see what that does in another situation, step \
-     back and change something there.";
 
 /// A run, with its name and its scene.
 #[derive(Debug, Clone)]
 pub(super) struct Source {
     pub(super) name: String,
+    /// The run without the replies of programs, which is what a change refers to …
     pub(super) run: Arc<Run>,
+    /// … and with them.
+    pub(super) whole: Arc<Run>,
     scene: SceneRef,
 }
 
@@ -27,7 +28,7 @@ impl Source {
     /// Returns a run that belongs to no scene.
     pub(super) fn new(name: String, run: Run) -> Self {
         let scene = SceneRef::Own(Box::new(run.topology.clone()));
-        Self { name, run: Arc::new(run), scene }
+        Self { name, run: Arc::new(run.without_replies()), whole: Arc::new(run), scene }
     }
 
     /// Returns the current branch of a player, to its end. For a demonstration that is all of it, however
@@ -48,16 +49,21 @@ impl Source {
     }
 
     pub(super) fn of_link(link: &Link) -> Result<Self, String> {
-        let run = Arc::new(link.run().map_err(|why| why.to_string())?);
-        if run.inputs.iter().any(|logged| matches!(logged.input, Input::Program { .. })) {
-            return Err(HAS_PROGRAM.to_owned());
-        }
-        Ok(Self { name: ORIGINAL.to_owned(), run, scene: link.scene.clone() })
+        let run = link.run().map_err(|why| why.to_string())?;
+        Ok(Self { scene: link.scene.clone(), ..Self::new(ORIGINAL.to_owned(), run) })
+    }
+
+    /// Returns whether the user has chosen to run all code in it.
+    pub(super) fn is_approved(&self, workers: &Workers) -> bool {
+        self.run.inputs.iter().all(|logged| match &logged.input {
+            Input::Program { does: ProgramInput::Run { code, .. }, .. } => workers.is_approved(code),
+            _ => true,
+        })
     }
 
     /// Returns a link to its end.
     pub(super) fn link(&self) -> Link {
-        Link::up_to(self.scene.clone(), &self.run.inputs, self.run.end)
+        Link::up_to(self.scene.clone(), &self.whole.inputs, self.run.end)
     }
 
     /// Returns whether it has a change already.
@@ -73,7 +79,7 @@ impl Source {
     /// Returns whether a player has its inputs and no others. The last one tells: whoever acts, in the past
     /// too, adds one.
     pub(super) fn is_played_by(&self, player: &Player) -> bool {
-        let (own, its) = (&self.run.inputs, player.inputs());
-        own.len() == its.len() && own.last() == its.last()
+        let mut its = player.inputs().iter().filter(|logged| !logged.input.is_reply());
+        self.run.inputs.len() == its.clone().count() && self.run.inputs.last() == its.next_back()
     }
 }

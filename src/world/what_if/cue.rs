@@ -8,8 +8,9 @@
 use std::mem::{Discriminant, discriminant};
 use std::sync::Arc;
 
+use crate::client::program::ProgramNote;
 use crate::client::{self, Behaviour};
-use crate::kernel::{ProcId, Span, Time};
+use crate::kernel::{ProcId, ProcState, Span, Time};
 use crate::server::{self, ConsumerNote, SourcingNote};
 use crate::world::{Event, EventKind, Note, World};
 
@@ -44,6 +45,10 @@ impl Landmark {
     /// Returns the landmark that an event is, if it is one.
     pub(super) fn of(world: &World, event: &Event) -> Option<Self> {
         match &event.kind {
+            // How often a program sends or prints depends on the run.
+            EventKind::Note(Note::Client(client::Note::Program(
+                ProgramNote::Sends(_) | ProgramNote::Prints(_),
+            ))) => None,
             EventKind::Note(Note::Client(note)) => Some(Self::App(event.place, discriminant(note))),
             EventKind::Note(Note::Server(note)) => {
                 let (stream, what) = stream_event(world.server(event.place)?, note)?;
@@ -149,6 +154,9 @@ impl CueFinder {
         let is_busy = programs.any(|program| match &**program.behaviour() {
             Behaviour::Publisher(publisher) => publisher.running && publisher.limit.is_none(),
             _ => false,
+        });
+        let is_busy = is_busy || walk.world.programs().any(|(_, state, program)| {
+            state == ProcState::Up && program.is_running() && !program.is_fresh(walk.world.now())
         });
         let (since, open_calls) = (walk.world.now(), walk.open_calls().collect());
         Self { since, open_calls, is_busy, seen: Vec::new(), last: None, last_effect: None }

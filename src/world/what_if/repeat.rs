@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use crate::client::Call;
 use crate::kernel::{LoggedInput, Machine, Span, Time};
-use crate::world::{Input, World};
+use crate::world::{Gate, Input, Workers, World};
 
 use super::changes::{Change, Plan};
 use super::cue::{Awaited, Cue, Landmark};
@@ -85,6 +85,7 @@ pub struct Repeat {
     /// Its time, as far as that is known.
     due: Time,
     scout: Option<Scout>,
+    is_waiting: bool,
 }
 
 impl Repeat {
@@ -119,15 +120,29 @@ impl Repeat {
             usual: start,
             due: start,
             scout: None,
+            is_waiting: false,
         };
         opening.into_iter().for_each(|input| repeat.apply(input));
         repeat.await_cue();
         Ok(repeat)
     }
 
-    /// Runs for at most this many steps. Returns true at the end of the run.
+    /// Runs for at most this many steps. Returns true at the end of the run. Programs do not run.
     pub fn work(&mut self, steps: u32) -> bool {
+        self.work_with(&mut Workers::default(), steps)
+    }
+
+    /// Does the same with programs, and stops early if one of these workers has to reply.
+    pub fn work_with(&mut self, workers: &mut Workers, steps: u32) -> bool {
         for _ in 0..steps {
+            let walk = self.scout.as_mut().map_or(&mut self.walk, |scout| &mut scout.walk);
+            let gate = workers.gate_of_repeat(&walk.world);
+            self.is_waiting = gate == Gate::Closed;
+            walk.answer = match gate {
+                Gate::Open => None,
+                Gate::Answered(input) => Some(input),
+                Gate::Closed => return false,
+            };
             if self.scout.is_some() {
                 self.look_ahead();
             } else if !self.step_towards_action() {
@@ -138,6 +153,11 @@ impl Repeat {
             }
         }
         false
+    }
+
+    /// Returns whether it last stopped because a worker has to reply.
+    pub const fn is_waiting(&self) -> bool {
+        self.is_waiting
     }
 
     /// Returns the part of the run that is done, in percent; a guess, since its length is not known yet.
@@ -157,6 +177,8 @@ impl Repeat {
             }
         }
         self.remarks.sort_by_key(|remark| remark.action);
+        self.inputs.extend(self.walk.answers);
+        self.inputs.sort_by_key(|logged| logged.position);
         let world = self.walk.world;
         let run = Run { topology: self.plan.topology, inputs: self.inputs, end: world.position() };
         Repeated { run, duration: self.due.since(self.start), world, remarks: self.remarks }
@@ -214,7 +236,7 @@ impl Repeat {
         // A run that ends early would have fewer messages for no other reason.
         let is_end = self.next == self.script.actions.len();
         let due = if is_end { self.due.max(self.usual) } else { self.due };
-        let comes_first = self.walk.world.next_at().is_some_and(|next| {
+        let comes_first = self.walk.next_at().is_some_and(|next| {
             next < due || next == due && self.walk.steps_at(due) < self.cue().steps
         });
         if comes_first && self.walk.step() {

@@ -18,6 +18,13 @@ pub struct Run {
 }
 
 impl Run {
+    /// Returns the same with only the inputs that a what-if repeats. Programs reply anew.
+    #[must_use]
+    pub fn without_replies(&self) -> Self {
+        let inputs = self.inputs.iter().filter(|logged| !logged.input.is_reply()).cloned().collect();
+        Self { topology: self.topology.clone(), inputs, end: self.end }
+    }
+
     /// Returns all clusters that it ever has: see [`clusters`].
     pub(super) fn clusters(&self) -> Vec<Cluster> {
         clusters(&self.topology, self.inputs.iter().map(|logged| &logged.input))

@@ -1,8 +1,8 @@
 //! Studies a run: replays it, and notes what each of its inputs meant.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
-use crate::kernel::{Link, Machine, ProcState, Span, Time};
+use crate::kernel::{Link, LoggedInput, Machine, ProcState, Span, Time};
 use crate::world::faults::CRASH;
 use crate::world::{Input, TopologyError, World};
 
@@ -25,7 +25,7 @@ pub(super) struct Action {
 /// A run, with the intent of each input.
 #[derive(Debug)]
 pub struct Script {
-    /// The run.
+    /// The run, without the replies of programs.
     pub run: Run,
     /// The world at its end.
     pub world: World,
@@ -43,6 +43,8 @@ pub struct Script {
 #[derive(Debug)]
 pub struct Study {
     run: Run,
+    /// The replies of programs that are still to come.
+    replies: VecDeque<LoggedInput<Input>>,
     walk: Walk,
     start: (u64, Time),
     finder: CueFinder,
@@ -62,7 +64,8 @@ impl Study {
             finder: CueFinder::new(&walk),
             actions: Vec::new(),
             setup_failures: setup_failures(&walk.world),
-            run,
+            run: run.without_replies(),
+            replies: run.inputs.into_iter().filter(|logged| logged.input.is_reply()).collect(),
             walk,
         })
     }
@@ -72,7 +75,12 @@ impl Study {
         for _ in 0..steps {
             let next = self.run.inputs.get(self.actions.len());
             let until = next.map_or(self.run.end, |logged| logged.position);
-            if self.walk.world.position() < until && self.walk.step() {
+            let here = self.walk.world.position();
+            if let Some(reply) = self.replies.pop_front_if(|reply| reply.position <= here && here < until) {
+                self.walk.world.idle_until(reply.at);
+                self.walk.answer = Some(reply.input);
+            }
+            if here < until && self.walk.step() {
                 self.finder.watch(&self.walk);
                 continue;
             }

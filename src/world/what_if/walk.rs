@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::client::{self, Call, OpId, Outcome};
-use crate::kernel::{EventId, Machine, ProcId, Time};
+use crate::kernel::{EventId, LoggedInput, Machine, ProcId, Time};
 use crate::world::{Event, EventKind, Input, Note, World};
 
 /// A call that an action has made.
@@ -27,19 +27,35 @@ pub(super) struct Walk {
     moment: (Time, u64),
     /// The first event of the last step or input.
     first_event: EventId,
+    /// The input that ends the turn of a program, if one is due. It is the next step.
+    pub(super) answer: Option<Input>,
+    /// Those that were applied.
+    pub(super) answers: Vec<LoggedInput<Input>>,
 }
 
 impl Walk {
     pub(super) fn new(world: World) -> Self {
         let (first_event, moment) = (EventId(world.sim().trace().len()), (world.now(), 0));
-        Self { world, calls: BTreeMap::new(), open: BTreeMap::new(), moment, first_event }
+        let (calls, open, answers) = Default::default();
+        Self { world, calls, open, moment, first_event, answer: None, answers }
+    }
+
+    /// Returns the time of the next step, if there is one.
+    pub(super) fn next_at(&mut self) -> Option<Time> {
+        if self.answer.is_some() { Some(self.world.now()) } else { self.world.next_at() }
     }
 
     /// Takes a step. Returns false if there is none.
     pub(super) fn step(&mut self) -> bool {
-        let Some(at) = self.world.next_at() else { return false };
+        let Some(at) = self.next_at() else { return false };
         self.moment = (at, self.steps_at(at) + 1);
         self.first_event = EventId(self.world.sim().trace().len());
+        if let Some(input) = self.answer.take() {
+            let position = self.world.position();
+            self.world.apply_input(&input);
+            self.answers.push(LoggedInput { position, at, input });
+            return true;
+        }
         let has_stepped = self.world.step();
         self.note_ended_calls();
         has_stepped

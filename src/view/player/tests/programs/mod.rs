@@ -7,9 +7,11 @@ use crate::client::program::{Source, Stream};
 use crate::kernel::{Span, Time};
 use crate::lesson::link::{Link, SceneRef};
 use crate::view::model::ProgramState;
+use crate::view::what_if::{OnStage, WhatIf};
 use crate::view::{Entity, Pace, Player, PlayerCommand, ProgramCommand};
 use crate::world::faults::{CRASH, PAUSE};
 use crate::world::results::Count;
+use crate::world::what_if::Change;
 use crate::world::{Input, WorkerCommand};
 
 use fake::Page;
@@ -138,7 +140,7 @@ fn a_worker_that_never_replies_can_be_stopped() {
     page.start("connect\nspin");
     assert!(!page.play(20));
     assert_eq!(page.player.view_model().playback.busy.unwrap().what, "python-1 is computing");
-    stop(&mut page);
+    page.player.dispatch(PlayerCommand::Cancel);
     page.settle();
     assert_eq!((page.program().state, page.workers.len()), (ProgramState::Stopped, 0));
 }
@@ -289,6 +291,46 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     other.command(ProgramCommand::Continue { program: NAME.to_owned() });
     other.go_to(other.player.reached() + Span::millis(20));
     assert!(other.printed().starts_with(&format!("ack\n{noise}\n")));
+}
+
+/// Repeats the run of a page with a change, and puts the changed run on the stage.
+fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) {
+    let (mut what_if, scene) = (WhatIf::default(), &mut scene());
+    change(&mut what_if, &mut OnStage { scene, player: &mut page.player, reduced_motion: false });
+    while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false }, 500) {
+        assert!(page.serve() || !what_if.waits_for_worker());
+    }
+    page.player.dispatch(PlayerCommand::Last);
+    page.settle();
+}
+
+#[test]
+fn a_what_if_runs_the_program_again_in_the_changed_world() {
+    let mut page = ran(TWO_ORDERS);
+    seek_last_order(&mut page);
+    page.player.enter("fault kill leader ORDERS");
+    page.settle();
+    assert!(page.printed().contains("timeout"));
+    let spawned = page.spawned;
+    what_if(&mut page, |what_if, stage| {
+        // The fault is the third input.
+        what_if.choose(stage, Change { kind: "fault".to_owned(), target: "2".to_owned(), value: 0 });
+    });
+    assert_eq!((&*page.printed(), page.program().state), ("ack\nack\nend\n", ProgramState::Finished));
+    assert_eq!((page.spawned, page.workers.len()), (spawned + 1, 1));
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "order".to_owned() });
+    page.settle();
+    assert_eq!(page.printed(), "ack\nack\nend\nack\n");
+}
+
+#[test]
+fn a_what_if_does_not_run_code_from_a_link() {
+    let link = ran(TWO_ORDERS).player.link(scene());
+    println!("CORPUS {}", link.encode());
+    let mut page = Page::of(Player::for_link(&link).unwrap());
+    what_if(&mut page, |what_if, stage| what_if.choose(stage, Change::seed(7)));
+    assert_eq!(page.spawned, 0);
+    assert!(page.player.view_model().notice.unwrap().contains("Press Run first"));
 }
 
 #[test]
