@@ -6,7 +6,6 @@ use crate::kernel::{Digest, Fold, ProcId, Span};
 use crate::nats::Subject;
 
 use super::behaviour::{KvAppEvent, Task};
-use super::program::ProgramNote;
 use super::{Answer, Behaviour, Outcome};
 use super::{Call, OpId};
 
@@ -109,6 +108,25 @@ pub enum Note {
     Program(ProgramNote),
 }
 
+/// An event inside a user's program.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ProgramNote {
+    /// A line of its code sends something. The note is the cause of those frames.
+    Sends {
+        /// The number of the fragment.
+        fragment: u32,
+        /// The number of the line in it.
+        line: u32,
+    },
+    /// It prints a text.
+    Prints(Arc<str>),
+    /// A fragment has ended.
+    Done {
+        /// True if it ended with an error.
+        failed: bool,
+    },
+}
+
 impl Fold for Note {
     fn fold(&self, digest: &mut Digest) {
         digest.variant(self);
@@ -143,7 +161,8 @@ impl Fold for Note {
                 digest.word(task.seq);
                 digest.bytes(answer.payload().as_bytes());
             }
-            Self::Program(note) => note.fold(digest),
+            // The reply of its worker has the details.
+            Self::Program(note) => digest.variant(note),
             Self::StillWorking { task } => digest.word(task.seq),
             Self::WorkerCrashes { tasks } => digest.word(tasks.len() as u64),
             Self::OpEnded { op, outcome } => {

@@ -22,9 +22,7 @@ const NOT_REPEATABLE: &str = "It was run again up to this moment, and did someth
 const MAX_ERROR: usize = 500;
 
 /// The number of a worker, unique among those of one [`Workers`].
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
-)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct WorkerId(pub u32);
 
 /// A command for the owner of the workers.
@@ -196,7 +194,8 @@ impl Workers {
     /// Returns the program for whose worker a world waits, and what that does.
     pub fn awaited(&self, world: &World) -> Option<(ProcId, Awaited)> {
         let (process, program) = self.due(world)?;
-        let worker = self.workers.get(&(Side::Played, process)).filter(|worker| worker.taking.is_some())?;
+        let worker =
+            self.workers.get(&(Side::Played, process)).filter(|worker| worker.taking.is_some())?;
         let awaited = match (worker.replies.len(), program.turns().count()) {
             (done, all) if done >= all => return None,
             (0, _) => Awaited::Start,

@@ -79,7 +79,7 @@ for (const language of Object.keys(CODE)) {
     await seekPut(scene, first.position);
     const { streams } = (await scene.command({ do: "look" })).shown;
     const { leader } = streams.find((stream) => stream.name === "KV_settings");
-    await scene.command({ do: "enter", line: `fault kill ${leader}` });
+    await scene.command({ do: "enter", line: `fault crash ${leader}` });
     await goTo(scene, end);
     const changed = await scene.look();
     assert.deepEqual([changed.stdout, changed.state], [`${luck}no ack\n`, "finished"]);

@@ -8,7 +8,7 @@ use crate::kernel::Span;
 
 use super::output::at_most;
 use super::protocol::{Act, ActKind};
-use super::{Failure, Hint, ProgramNote, Reply, Stream, UserProgram};
+use super::{Failure, Hint, ProgramNote, Reply, Source, Stream, UserProgram};
 
 /// The most bytes that are sent in one step …
 const STEP_BYTES: usize = 32 << 10;
@@ -72,9 +72,9 @@ impl UserProgram {
             }
             ActKind::Bytes { conn, bytes, source } => {
                 let before = cx.cause();
-                if let Some(source) = source {
-                    let line = cx.note(Note::Program(ProgramNote::Sends(source)));
-                    cx.because(line);
+                if let Some(Source { fragment, line }) = source {
+                    let note = cx.note(Note::Program(ProgramNote::Sends { fragment, line }));
+                    cx.because(note);
                 }
                 self.sockets.send(cx, conn, &bytes);
                 cx.because(before);

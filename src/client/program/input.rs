@@ -1,4 +1,4 @@
-//! The inputs of a program, and the events that it adds to the trace.
+//! The inputs of a program.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use crate::client::object::Content;
 use crate::kernel::{Digest, Fold};
 use crate::nats::go_json::is_default;
 
-use super::protocol::{Language, Reply, Source};
+use super::protocol::{Language, Reply};
 
 /// An input for a program.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,26 +46,5 @@ impl Fold for ProgramInput {
             Self::Interrupt | Self::End { .. } => {}
             Self::Reply(reply) => reply.fold(digest),
         }
-    }
-}
-
-/// An event inside a program.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ProgramNote {
-    /// A line of its code sends something. The note is the cause of those frames.
-    Sends(Source),
-    /// It prints a text.
-    Prints(Arc<str>),
-    /// A fragment has ended.
-    Done {
-        /// True if it ended with an error.
-        failed: bool,
-    },
-}
-
-impl Fold for ProgramNote {
-    fn fold(&self, digest: &mut Digest) {
-        // The reply has the details.
-        digest.variant(self);
     }
 }

@@ -22,7 +22,8 @@ use super::{Context, Timer};
 use protocol::{Act, Event, Request};
 use sockets::Sockets;
 
-pub use input::{ProgramInput, ProgramNote};
+pub use super::note::ProgramNote;
+pub use input::ProgramInput;
 pub use output::{Output, Piece};
 pub use protocol::{Failure, Hint, Language, Reply, Source, Stream};
 pub use turns::{Turn, Turns};

@@ -54,8 +54,8 @@ pub(super) fn caption(names: Names<'_>, event: &Event, note: &client::Note) -> C
         Note::Received { subject, .. } => {
             out.class(Class::Deliver).process(names, me).text(" receives ").message(subject)
         }
-        Note::Program(ProgramNote::Sends(source)) => {
-            out.process(names, me).text(&format!(" sends from line {} of its code", source.line))
+        Note::Program(ProgramNote::Sends { line, .. }) => {
+            out.process(names, me).text(&format!(" sends from line {line} of its code"))
         }
         Note::Program(ProgramNote::Prints(text)) => {
             out.process(names, me).text(" prints ").code(&short(text.trim(), PRINTED))

@@ -192,7 +192,7 @@ fn of_client(note: &client::Note) -> &'static KindInfo {
         Note::WorkEnded { .. } => row!("finished", 91, step(Refused)),
         Note::StillWorking { .. } => row!("in progress", 89, step(Done)),
         Note::WorkerCrashes { .. } => row!("crashed", 92, step(Fault)),
-        Note::Program(ProgramNote::Sends(_)) => row!("line of code", 0, None),
+        Note::Program(ProgramNote::Sends { .. }) => row!("line of code", 0, None),
         Note::Program(ProgramNote::Prints(_)) => row!("printed", 30, None),
         Note::Program(ProgramNote::Done { failed: false }) => row!("code ended", 88, step(Done)),
         Note::Program(ProgramNote::Done { failed: true }) => row!("code failed", 88, step(Refused)),

@@ -48,9 +48,10 @@ fn sender(names: Names<'_>, entity: &Entity) -> Option<(ProcId, Source)> {
     };
     let sent = causes(names, event).find(is_sent_by_program)?;
     match names.event(sent.cause?)?.kind {
-        EventKind::Note(Note::Client(ClientNote::Program(ProgramNote::Sends(source)))) => {
-            Some((sent.place, source))
-        }
+        EventKind::Note(Note::Client(ClientNote::Program(ProgramNote::Sends {
+            fragment,
+            line,
+        }))) => Some((sent.place, Source { fragment, line })),
         _ => None,
     }
 }

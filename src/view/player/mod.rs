@@ -294,7 +294,8 @@ impl Player {
     }
 
     /// Finishes restoring and looking ahead, so that the user can act. A search for the next thing that
-    /// happens by itself may take long, and is given up. A lookahead that waits for a worker ends where it is.
+    /// happens by itself may take long, and is given up. A lookahead that waits for a worker ends
+    /// where it is.
     fn finish_pending_work(&mut self) {
         self.playback.file_moments();
         self.playback.forget_condition();

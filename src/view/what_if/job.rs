@@ -57,7 +57,12 @@ impl Job {
     }
 
     /// Works for this many steps. `seed` is the change to make if the goal has none.
-    pub(super) fn work(mut self, workers: &mut Workers, steps: u32, seed: Option<&Change>) -> Result<Outcome, String> {
+    pub(super) fn work(
+        mut self,
+        workers: &mut Workers,
+        steps: u32,
+        seed: Option<&Change>,
+    ) -> Result<Outcome, String> {
         let has_ended = match &mut self.phase {
             Phase::Study(study) => study.work(steps),
             Phase::Repeat(_, repeat) => repeat.work_with(workers, steps),

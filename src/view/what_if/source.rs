@@ -56,7 +56,9 @@ impl Source {
     /// Returns whether the user has chosen to run all code in it.
     pub(super) fn is_approved(&self, workers: &Workers) -> bool {
         self.run.inputs.iter().all(|logged| match &logged.input {
-            Input::Program { does: ProgramInput::Run { code, .. }, .. } => workers.is_approved(code),
+            Input::Program { does: ProgramInput::Run { code, .. }, .. } => {
+                workers.is_approved(code)
+            }
             _ => true,
         })
     }

@@ -47,7 +47,7 @@ impl Landmark {
         match &event.kind {
             // How often a program sends or prints depends on the run.
             EventKind::Note(Note::Client(client::Note::Program(
-                ProgramNote::Sends(_) | ProgramNote::Prints(_),
+                ProgramNote::Sends { .. } | ProgramNote::Prints(_),
             ))) => None,
             EventKind::Note(Note::Client(note)) => Some(Self::App(event.place, discriminant(note))),
             EventKind::Note(Note::Server(note)) => {
@@ -155,9 +155,12 @@ impl CueFinder {
             Behaviour::Publisher(publisher) => publisher.running && publisher.limit.is_none(),
             _ => false,
         });
-        let is_busy = is_busy || walk.world.programs().any(|(_, state, program)| {
-            state == ProcState::Up && program.is_running() && !program.is_fresh(walk.world.now())
-        });
+        let is_busy = is_busy
+            || walk.world.programs().any(|(_, state, program)| {
+                state == ProcState::Up
+                    && program.is_running()
+                    && !program.is_fresh(walk.world.now())
+            });
         let (since, open_calls) = (walk.world.now(), walk.open_calls().collect());
         Self { since, open_calls, is_busy, seen: Vec::new(), last: None, last_effect: None }
     }

@@ -21,7 +21,8 @@ impl Run {
     /// Returns the same with only the inputs that a what-if repeats. Programs reply anew.
     #[must_use]
     pub fn without_replies(&self) -> Self {
-        let inputs = self.inputs.iter().filter(|logged| !logged.input.is_reply()).cloned().collect();
+        let inputs =
+            self.inputs.iter().filter(|logged| !logged.input.is_reply()).cloned().collect();
         Self { topology: self.topology.clone(), inputs, end: self.end }
     }
 

@@ -76,7 +76,9 @@ impl Study {
             let next = self.run.inputs.get(self.actions.len());
             let until = next.map_or(self.run.end, |logged| logged.position);
             let here = self.walk.world.position();
-            if let Some(reply) = self.replies.pop_front_if(|reply| reply.position <= here && here < until) {
+            if let Some(reply) =
+                self.replies.pop_front_if(|reply| reply.position <= here && here < until)
+            {
                 self.walk.world.idle_until(reply.at);
                 self.walk.answer = Some(reply.input);
             }

@@ -37,7 +37,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             ProgramInput::Reply(_) => None,
         },
         EventKind::Note(Note::Client(client::Note::Program(note))) => match note {
-            ProgramNote::Sends(_) => None,
+            ProgramNote::Sends { .. } => None,
             ProgramNote::Prints(text) => {
                 let line = text.lines().map(str::trim).find(|line| !line.is_empty())?;
                 template(42, "{} prints|{} prints {}", &[me, Word::Value(line.as_bytes())])

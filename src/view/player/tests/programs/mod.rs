@@ -211,7 +211,7 @@ fn a_killed_program_starts_again_with_its_fragments_in_turn() {
     let mut page = ran("connect\norder");
     page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "print two".to_owned() });
     page.settle();
-    page.player.enter("fault kill python-1");
+    page.player.enter("fault crash python-1");
     page.settle();
     assert_eq!((page.program().state, page.workers.len()), (ProgramState::Killed, 0));
     apply(&mut page, Input::Restart { process: NAME.to_owned() });
@@ -297,7 +297,8 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
 fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) {
     let (mut what_if, scene) = (WhatIf::default(), &mut scene());
     change(&mut what_if, &mut OnStage { scene, player: &mut page.player, reduced_motion: false });
-    while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false }, 500) {
+    while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false }, 500)
+    {
         assert!(page.serve() || !what_if.waits_for_worker());
     }
     page.player.dispatch(PlayerCommand::Last);
@@ -308,15 +309,19 @@ fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) 
 fn a_what_if_runs_the_program_again_in_the_changed_world() {
     let mut page = ran(TWO_ORDERS);
     seek_last_order(&mut page);
-    page.player.enter("fault kill leader ORDERS");
+    page.player.enter("fault crash leader ORDERS");
     page.settle();
     assert!(page.printed().contains("timeout"));
     let spawned = page.spawned;
     what_if(&mut page, |what_if, stage| {
         // The fault is the third input.
-        what_if.choose(stage, Change { kind: "fault".to_owned(), target: "2".to_owned(), value: 0 });
+        what_if
+            .choose(stage, Change { kind: "fault".to_owned(), target: "2".to_owned(), value: 0 });
     });
-    assert_eq!((&*page.printed(), page.program().state), ("ack\nack\nend\n", ProgramState::Finished));
+    assert_eq!(
+        (&*page.printed(), page.program().state),
+        ("ack\nack\nend\n", ProgramState::Finished)
+    );
     assert_eq!((page.spawned, page.workers.len()), (spawned + 1, 1));
     page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "order".to_owned() });
     page.settle();
