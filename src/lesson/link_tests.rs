@@ -70,11 +70,6 @@ fn a_what_if_without_a_change_repeats_an_old_link_exactly() {
     for (text, _) in corpus() {
         let link = Link::decode(text).unwrap();
         let script = Arc::new(Study::new(link.run().unwrap()).unwrap().finish());
-        if link.inputs().iter().any(|logged| logged.input.is_reply()) {
-            // Its repeat would need a worker.
-            assert_eq!(script.world.digest(), open(&link).digest(), "{text}");
-            continue;
-        }
         let repeated = Repeat::new(Arc::clone(&script), None).unwrap().finish();
         // Not their times: a link of an earlier version can name one that has passed at its position.
         let [is, was] = [&repeated.run, &script.run].map(|run| {

@@ -71,10 +71,8 @@ impl Sockets {
         self.close(cx, conn);
         let named = self.advertised.iter().copied().find(|server| host_of(*server) == host);
         let server = named.or(self.home.first().copied()).filter(|_| self.open.len() < MAX_SOCKETS);
-        let Some(server) = server else {
-            self.unread.0.push(Event::Closed { conn });
-            return false;
-        };
+        // One too many never opens. If it were refused at once, retries could keep time from passing.
+        let Some(server) = server else { return false };
         let mut wire = Wire::new(server, self.max_payload);
         wire.start(cx);
         self.open.insert(conn, Socket { wire, is_greeted: false });

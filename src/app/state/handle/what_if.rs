@@ -63,7 +63,7 @@ impl PlayerHandle {
             let end = now() + SLICE_MS;
             let has_more = self.with_stage(|what_if, stage| {
                 while what_if.work(stage, STEPS) {
-                    if now() >= end {
+                    if now() >= end || what_if.waits_for_worker() {
                         return true;
                     }
                 }
@@ -72,6 +72,7 @@ impl PlayerHandle {
             if has_more != Some(true) {
                 break;
             }
+            self.command_workers();
             self.refresh_what_if();
         }
         self.state.update_value(|state| state.working = false);

@@ -269,7 +269,8 @@ impl Playback {
         self.record(self.timeline.cursor(), step);
     }
 
-    /// Applies a recorded input at its time. It begins a part, unless it is the next request of a command.
+    /// Applies a recorded input at its time. It begins a part, unless it is the next request of a command,
+    /// or the reply of a program.
     pub(super) fn replay_input(&mut self, logged: &LoggedInput<Input>) {
         let before = self.timeline.inputs().last().map(|before| &before.input);
         let has_same_caller = match (before, &logged.input) {
@@ -278,7 +279,8 @@ impl Playback {
             }
             _ => false,
         };
-        if !has_same_caller || logged.at > self.timeline.world().now() {
+        let continues = has_same_caller && logged.at <= self.timeline.world().now();
+        if !continues && !logged.input.is_reply() {
             self.file_moments();
         }
         self.tells_routine = false;

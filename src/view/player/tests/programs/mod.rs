@@ -274,7 +274,8 @@ fn code_from_a_link_waits_for_run_and_the_world_does_not_wait_for_it() {
     assert_eq!(other.printed(), "ack\n".repeat(3));
     other.command(ProgramCommand::Continue { program: NAME.to_owned() });
     other.go_to(other.player.reached() + Span::millis(500));
-    assert_eq!(other.printed(), "ack\n".repeat(4));
+    // As after a freeze, its first timeout is over at once.
+    assert!(other.printed().starts_with("ack\nack\nack\ntimeout\nack\n"), "{}", other.printed());
 }
 
 #[test]
@@ -331,7 +332,6 @@ fn a_what_if_runs_the_program_again_in_the_changed_world() {
 #[test]
 fn a_what_if_does_not_run_code_from_a_link() {
     let link = ran(TWO_ORDERS).player.link(scene());
-    println!("CORPUS {}", link.encode());
     let mut page = Page::of(Player::for_link(&link).unwrap());
     what_if(&mut page, |what_if, stage| what_if.choose(stage, Change::seed(7)));
     assert_eq!(page.spawned, 0);
