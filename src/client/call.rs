@@ -80,7 +80,7 @@ pub enum Call {
         subject: String,
         /// The queue group.
         queue: Option<String>,
-        /// The text of the reply; `None`: the request's own payload.
+        /// The text of the reply, with [templates](super::cli_template); `None`: the request's payload.
         body: Option<String>,
         /// The number of requests after which it ends by itself.
         max: Option<u64>,

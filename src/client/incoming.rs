@@ -6,10 +6,13 @@ use crate::kernel::ConnId;
 use crate::nats::protocol::{ClientOp, ServerOp, Sid};
 use crate::nats::{Message, Subject};
 
+use super::cli_template::{self, Values};
 use super::connection::INBOX;
 use super::open_op::Next;
 use super::publish::is_no_responders;
-use super::{AppEvent, Call, Client, Context, Note, OpId, OpRecord, Outcome, RECEIVED_KEPT};
+use super::{
+    AppEvent, Call, Client, Context, Delivery, Note, OpId, OpRecord, Outcome, RECEIVED_KEPT,
+};
 
 impl Client {
     /// Handles an operation from the server.
@@ -42,9 +45,22 @@ impl Client {
         };
         let found = self.ops.iter().rev().find(|(_, record)| waits(record)).map(|(id, _)| *id);
         // A late answer belongs to no open operation, and is ignored.
-        if let Some(op) = found {
+        if let Some(op) = found.or_else(|| self.pull_request_for(&message)) {
             self.on_reply(cx, op, message);
         }
+    }
+
+    /// Returns the oldest open request that pulls from the consumer of a message. Such a reply keeps the
+    /// subject that it has in the stream, so its subject does not lead to the request.
+    fn pull_request_for(&self, message: &Message) -> Option<OpId> {
+        let Delivery { stream, consumer, .. } = Delivery::of(message)?;
+        let endpoint = format!(".CONSUMER.MSG.NEXT.{stream}.{consumer}");
+        let pulls = |record: &OpRecord| match &*record.call {
+            Call::Request { message, .. } => message.subject.ends_with(&endpoint),
+            _ => false,
+        };
+        let found = self.ops.iter().find(|(_, record)| record.outcome.is_none() && pulls(record));
+        found.map(|(id, _)| *id)
     }
 
     /// Handles a reply to an operation's request.
@@ -167,6 +183,7 @@ impl Client {
         reply: Option<Subject>,
         payload: bytes::Bytes,
     ) -> Next {
+        let received = self.ops.get(&id).map_or(0, |record| record.received_total);
         let Some((mut op, states, _)) = self.open(cx, id) else { return Next::Wait };
         match (op.call, reply) {
             (Call::Next { batch, answer, .. }, reply) => {
@@ -182,7 +199,15 @@ impl Client {
                 op.connection.send(op.cx, ClientOp::Pub(Message::new(reply, "")));
             }
             (Call::Reply { body, .. }, Some(reply)) => {
-                let payload = body.clone().map_or(payload, Into::into);
+                let filled = body.as_deref().map(|body| {
+                    // The CLI counts requests from zero.
+                    let count = received.saturating_sub(1).to_string();
+                    let (request, now) = (String::from_utf8_lossy(&payload), op.cx.now());
+                    let values =
+                        Values { count: &count, id_suffix: "", now, request: Some(&request) };
+                    cli_template::fill(body, &values, op.cx.rng())
+                });
+                let payload = filled.map_or(payload, Into::into);
                 op.connection.publish(op.cx, Message::new(reply, payload));
             }
             _ => {}

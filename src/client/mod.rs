@@ -13,6 +13,7 @@ pub(crate) mod base64_bytes;
 pub mod behaviour;
 mod call;
 mod check;
+pub mod cli_template;
 mod connection;
 mod consume;
 mod consumer;

@@ -332,7 +332,7 @@ mod tests {
             ("fault partition us/n1,us", 16, &["us/n1,us ", "us/n1,us/n2 "]),
             ("consumer add ORDERS x --max-d", 22, &["--max-deliver="]),
             ("consumer add ORDERS x --ack ", 28, &["all ", "explicit ", "none "]),
-            ("consumer next ORDERS billing --no", 29, &["--no-ack "]),
+            ("consumer next ORDERS billing --no", 29, &["--no-ack ", "--no-context "]),
             ("bench js fetch --consumer b", 26, &["billing "]),
             ("kv ge", 3, &["get "]),
             ("nats kv get c", 12, &["config "]),

@@ -49,6 +49,19 @@ pub(super) enum EntryKind {
     },
 }
 
+impl EntryKind {
+    /// Returns it with remarks of this console before its output.
+    pub(super) fn with_notes(mut self, notes: Vec<String>) -> Self {
+        match &mut self {
+            Self::Fixed(output) | Self::Applied(output) => {
+                output.lines.splice(..0, notes.into_iter().map(Line::hint));
+            }
+            Self::Script { invocation, .. } => _ = invocation.flags.insert("@notes", notes),
+        }
+        self
+    }
+}
+
 /// An operation that a line issued.
 #[derive(Debug, Clone)]
 pub(super) struct IssuedOp {

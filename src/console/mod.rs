@@ -11,13 +11,16 @@
 //! Lines that begin with `fault`, `link`, `region` or `topology` are this console's own: they do what can
 //! also be clicked on the page ([`Change`]), or show the topology.
 //!
-//! Facts about the real CLI (commands, flags, layout of its output) are those of natscli 0.3.
+//! Facts about the real CLI are those of natscli 0.4 for commands and flags (`commands/natscli.txt`), and
+//! of natscli 0.3 for the layout of its output.
 
+mod chance;
 mod change;
 mod chart;
 mod columns;
 pub mod commands;
 mod complete;
+mod contexts;
 mod echo;
 mod entry;
 mod facts;
@@ -26,6 +29,7 @@ mod format;
 mod growth;
 mod history;
 mod line;
+mod meta_leader;
 mod move_app;
 mod new_app;
 mod parse;
@@ -38,7 +42,6 @@ mod servers;
 mod session;
 mod suggest;
 mod table;
-mod template;
 mod terminal;
 mod topology;
 mod usage;
@@ -64,7 +67,7 @@ pub use new_app::{example_subject, new_app};
 pub use parse::{Parsed, parse};
 pub use question::Question;
 pub use runnable::{Part, commands_in};
-pub use scripts::{Invocation, TRACES, Verb};
+pub use scripts::{ContextAction, Invocation, TRACES, Verb};
 pub use session::{Session, Submission};
 pub use terminal::Terminal;
 pub use usage::{UsageError, help};

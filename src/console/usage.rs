@@ -142,6 +142,11 @@ impl UsageError {
                 let nats = path.first().map_or("", |word| before(word));
                 Some(format!("Did you mean '{nats}{}'?", path.join(" ")))
             }
+            // Many tutorials have the syntax of natscli 0.1: `nats bench SUBJECT --pub 1`.
+            Self::UnknownCommand { path, .. } if path[..] == ["bench"] => Some(
+                "Newer versions of the CLI take a command first: `nats bench pub SUBJECT`"
+                    .to_owned(),
+            ),
             Self::UnknownFlag { near: Some(near), .. } => Some(format!("Did you mean '--{near}'?")),
             Self::NotOneOf { near: Some(near), .. } => Some(format!("Did you mean '{near}'?")),
             Self::UnknownCommand { path, .. }
@@ -290,7 +295,7 @@ It listens until it is interrupted (Ctrl+C) or has answered --count requests.
 
 Args:
   <subject>  Which requests, wildcards allowed
-  [<body>]   What to answer; without it, the request itself
+  [<body>]   What to answer; {{Request}} or no text is the request
 
 Flags:
       --echo          Answer with the request itself

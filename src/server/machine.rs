@@ -8,12 +8,12 @@
 use std::sync::Arc;
 
 use crate::jetstream::raft::ElectionBias;
-use crate::kernel::{Digest, Fold, Span, Time};
+use crate::kernel::{Digest, Fold, ProcId, Span, Time};
 
-use super::raft_member::GroupCall;
+use super::raft_member::{GroupCall, META};
 use super::{Context, Damage, HostedStream, Server};
 
-/// A condition of a server's machine, or a bias of its elections.
+/// A condition of a server's machine, or an intervention in its elections.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Condition {
     /// The time that every write takes.
@@ -29,6 +29,13 @@ pub enum Condition {
     },
     /// A record on disk that is damaged; `None` repairs all of them.
     Damage(Option<Damage>),
+    /// A request that the server step down as a leader.
+    HandOver {
+        /// The stream whose group it leads; the meta group if `None`.
+        stream: Option<Arc<str>>,
+        /// The preferred successor.
+        to: ProcId,
+    },
 }
 
 impl Fold for Condition {
@@ -43,6 +50,10 @@ impl Fold for Condition {
                 bias.iter().for_each(|bias| digest.variant(bias));
             }
             Self::Damage(damage) => damage.iter().for_each(|damage| damage.fold(digest)),
+            Self::HandOver { stream, to } => {
+                digest.bytes(stream.as_deref().unwrap_or_default().as_bytes());
+                digest.word(to.0.into());
+            }
         }
     }
 }
@@ -73,15 +84,22 @@ impl Server {
         match what {
             Condition::Disk(latency) => self.disk.latency = *latency,
             Condition::Clock(ahead) => self.cluster.ahead = *ahead,
-            Condition::ElectionBias { .. } => {}
+            Condition::ElectionBias { .. } | Condition::HandOver { .. } => {}
             Condition::Damage(damage) => self.streams.damage(damage.as_ref()),
         }
     }
 
-    /// Sets or removes the server's bias in elections.
+    /// Sets or removes the server's bias in elections, or makes it step down.
     pub(super) fn set_condition(&mut self, cx: &mut Context<'_>, what: &Condition) {
-        let Condition::ElectionBias { stream, bias } = what else { return };
+        let (stream, call) = match what {
+            Condition::ElectionBias { stream, bias } => (stream, GroupCall::Bias(*bias)),
+            Condition::HandOver { stream, to } if *to != self.cluster.config.me => {
+                (stream, GroupCall::StepDown(Some(to.0)))
+            }
+            _ => return,
+        };
         let groups: Vec<Arc<str>> = match stream {
+            None if matches!(call, GroupCall::StepDown(_)) => vec![META.into()],
             None => self.groups().map(|(name, _)| name.into()).collect(),
             Some(name) => {
                 let group = self.streams.get(name).and_then(|stream| stream.group.as_ref());
@@ -89,7 +107,7 @@ impl Server {
             }
         };
         for group in groups {
-            self.with_group(cx, &group, GroupCall::Bias(*bias));
+            self.with_group(cx, &group, call.clone());
         }
     }
 }

@@ -80,7 +80,7 @@ pub type GroupRaft = Raft<GroupEntry, GroupState>;
 pub(super) type Outputs = Vec<Output<GroupEntry, GroupState>>;
 
 /// A call of a member's Raft.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) enum GroupCall {
     /// Begins, as a new member.
     Start,

@@ -1,26 +1,20 @@
-//! Commands and flags of the real CLI that this console lacks, so that it can say so.
+//! Commands and flags of the real CLI that this console lacks, with what to use instead.
+
+use super::real;
 
 const ONE_BY_ONE: &str = "use 'nats stream backup' and 'nats stream restore', one stream at a time";
 const NO_SYSTEM: &str = "there is no system account here; see 'nats help server'";
 
-/// The commands of the real CLI that do not exist here, by group (the empty string is `nats` itself): their
-/// names, and what to use instead, if anything.
-pub(crate) const ABSENT: &[(&str, &[(&str, &str)])] = &[
+/// Commands of the real CLI that do not exist here, by group (the empty string is `nats` itself): their
+/// names, and what to use instead.
+pub(super) const ABSENT: &[(&str, &[(&str, &str)])] = &[
     (
         "",
         &[
-            ("audit", ""),
             ("auth", "all clients share one account here"),
-            ("backup", ONE_BY_ONE),
             ("cheat", "use 'nats help'"),
-            ("context", "the clients are connected already"),
             ("counter", "publish with the header Nats-Incr to a stream with --allow-counter"),
-            ("errors", ""),
             ("latency", "to set the latency of a link, use 'link A B --latency 84ms'"),
-            ("micro", "answer requests with 'nats reply'"),
-            ("pa", ""),
-            ("restore", ONE_BY_ONE),
-            ("schema", ""),
             ("service", "answer requests with 'nats reply'"),
             ("top", "use 'nats server ls'"),
         ],
@@ -37,7 +31,6 @@ pub(crate) const ABSENT: &[(&str, &[(&str, &str)])] = &[
     (
         "bench",
         &[
-            ("kv", ""),
             ("service", "use 'nats reply' and 'nats request --count'"),
             ("oldjs", "use 'nats bench js'"),
         ],
@@ -49,77 +42,50 @@ pub(crate) const ABSENT: &[(&str, &[(&str, &str)])] = &[
             ("account", NO_SYSTEM),
             ("check", "use 'nats stream info' and 'nats server ls'"),
             ("config", NO_SYSTEM),
-            ("generate", ""),
             ("graph", NO_SYSTEM),
-            ("mapping", ""),
-            ("passwd", ""),
             ("ping", "use 'nats rtt', which measures the round-trip time to the client's server"),
             ("request", NO_SYSTEM),
-            ("run", "a scene's servers are already running"),
             ("watch", NO_SYSTEM),
         ],
     ),
-    ("server cluster", &[("step-down", "kill or pause the meta leader on the page")]),
+    ("context", &[("edit", "change it with 'nats context add NAME' and flags")]),
     (
         "server report",
         &[
             ("accounts", "all clients share the account $G here"),
-            ("cpu", ""),
-            ("gateways", ""),
             ("health", "use 'nats server report jetstream'"),
-            ("mem", ""),
             ("leafnodes", "use 'topology ls' and 'link ls'"),
             ("routes", "use 'nats server info'"),
         ],
     ),
 ];
 
-/// Returns what to use instead of a missing command of this group; nothing if the real CLI lacks it, too.
-pub(crate) fn find_absent(path: &[&str], word: &str) -> Option<&'static str> {
+/// Returns what to use instead of a missing command of this group, which may be empty; nothing if the real
+/// CLI lacks it, too.
+pub(crate) fn instead_of_command(path: &[&str], word: &str) -> Option<&'static str> {
+    // Earlier versions have it, and many tutorials begin with it.
+    if path == ["server"] && word == "run" {
+        return Some("a scene's servers are already running");
+    }
+    let command = real::command(&[path, &[word]].concat())?;
     let group = path.join(" ");
-    let (_, names) = ABSENT.iter().find(|(name, _)| *name == group)?;
-    names.iter().find(|(name, _)| *name == word).map(|(_, instead)| *instead)
+    let mut known = ABSENT.iter().filter(|(name, _)| *name == group).flat_map(|(_, names)| *names);
+    let found = known.find(|(name, _)| command.names().any(|real| real == *name));
+    Some(found.map_or("", |(_, instead)| instead))
 }
 
-/// Flags of the real CLI that are not here: those that need a terminal, a file or a program, and
-/// those for what is not simulated. Some of them are flags of other commands here.
-pub(crate) const ABSENT_FLAGS: &[&str] = &[
-    "ack",
-    "all",
-    "batch",
-    "color",
-    "colors",
-    "command",
-    "config",
-    "connection-name",
-    "creds",
-    "csv",
-    "delta-time",
-    "dot",
-    "doubleack",
-    "durable",
-    "expression",
-    "force-stdin",
-    "inbox-prefix",
-    "interactive",
-    "match-replies",
-    "nkey",
-    "no-context",
-    "password",
-    "payload",
-    "send-on",
-    "since",
-    "socks-proxy",
-    "stream",
-    "subjects-only",
-    "timestamp",
-    "tlsca",
-    "tlscert",
-    "tlsfirst",
-    "tlskey",
-    "trace",
-    "translate",
-    "user",
-    "validate",
-    "version",
-];
+/// Returns what to use instead of a flag of the real CLI that is missing here; it may be empty.
+pub(crate) fn instead_of_flag(name: &str) -> &'static str {
+    match name {
+        "interactive" => "give the changes as flags",
+        "translate" | "command" => "there are no other programs to run here",
+        "durable" => "use 'nats consumer add', then 'nats consumer next' or 'nats consumer sub'",
+        "output" => "create it, then save its settings: add '--json > FILE' to 'info'",
+        "version" => "this console follows natscli 0.4",
+        "atomic" => "use 'nats bench js pub atomic'",
+        _ if name.starts_with("schedule-") => {
+            "set the headers Nats-Schedule and Nats-Schedule-Target with -H"
+        }
+        _ => "",
+    }
+}

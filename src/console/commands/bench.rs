@@ -105,6 +105,7 @@ const ASYNC: Command = Command {
 };
 
 const BATCHED: Command = Command {
+    aliases: &["atomic"],
     script: Some(|run, line| js_publish::publish(run, line, js_publish::PublishMode::Batch)),
     args: &[SUBJECT],
     flags: &[PUBLISH, JS_PUBLISH, &[BATCH]],

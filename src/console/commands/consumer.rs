@@ -9,8 +9,8 @@ use super::{Arg, Command, Flag, Kind, Verb};
 pub(super) const CONSUMER: Command = Command {
     aliases: &["con", "obs", "c"],
     subs: &[
-        ADD, EDIT, LS, FIND, INFO, STATE, RM, COPY, NEXT, SUB, PAUSE, UNPIN, RESUME, REPORT, GRAPH,
-        CLUSTER,
+        ADD, EDIT, LS, FIND, INFO, STATE, RM, COPY, NEXT, SUB, PAUSE, UNPIN, RESUME, RESET, REPORT,
+        GRAPH, CLUSTER,
     ],
     flags: &[&[ALL]],
     ..Command::new("consumer", "Work with consumers", &[])
@@ -72,6 +72,8 @@ const CREATE: &[Flag] = &[
     Flag::new("pinned-groups", Kind::Text, "Priority groups in which one client gets all").many(),
     Flag::new("pinned-ttl", Kind::Duration, "How long a client stays pinned without asking again"),
     Flag::new("overflow-groups", Kind::Text, "Priority groups that help out when much is pending")
+        .many(),
+    Flag::new("prioritized-groups", Kind::Text, "Priority groups in which urgent pulls come first")
         .many(),
 ];
 
@@ -239,6 +241,17 @@ const RESUME: Command = Command {
     args: &[STREAM, CONSUMER_NAME],
     flags: &[&[FORCE]],
     ..Command::new("resume", "Resume a paused consumer", &[])
+};
+
+const RESET: Command = Command {
+    script: Some(state::reset),
+    args: &[STREAM, CONSUMER_NAME],
+    flags: &[&[Flag::new("sequence", Kind::Number, "The sequence to deliver next"), FORCE]],
+    ..Command::new(
+        "reset",
+        "Make a consumer deliver again",
+        &["Without --sequence, it goes back to the first message that is not acknowledged."],
+    )
 };
 
 const UNPIN: Command = Command {

@@ -7,10 +7,11 @@ use super::{Arg, Command, Flag, Kind, Verb};
 const HEADER: Flag =
     Flag::new("header", Kind::Header, "A header of the message, as name:value").short('H').many();
 
+const FORCE_STDIN: Flag = Flag::new("force-stdin", Kind::Switch, "Ignored: a pipe is always read");
+
 const TEMPLATES: &str =
     "In subject, body and headers {{Count}} is the number of the message, {{ID}} a unique id,";
-const TEMPLATES_2: &str =
-    "{{Time}}, {{TimeStamp}}, {{Unix}} and {{UnixNano}} are this world's time.";
+const TEMPLATES_2: &str = "{{Random 3 5}} 3 to 5 characters, and {{Time}}, {{TimeStamp}}, {{Unix}} and {{UnixNano}} the time.";
 
 pub(super) const PUBLISH: Command = Command {
     aliases: &["publish"],
@@ -24,8 +25,10 @@ pub(super) const PUBLISH: Command = Command {
         Flag::new("reply", Kind::Subject, "The subject for replies"),
         HEADER,
         Flag::new("count", Kind::Number, "How many messages to publish").default("1"),
+        Flag::new("sleep", Kind::Duration, "How long to wait between the messages"),
         Flag::new("jetstream", Kind::Toggle, "Wait for the stream's acknowledgement").short('J'),
         Flag::new("quiet", Kind::Switch, "Print nothing").short('q'),
+        FORCE_STDIN,
     ]],
     ..Command::new("pub", "Publish messages", &[TEMPLATES, TEMPLATES_2])
 };
@@ -39,6 +42,9 @@ pub(super) const SUBSCRIBE: Command = Command {
         Flag::new("count", Kind::Number, "End after this many messages"),
         Flag::new("raw", Kind::Switch, "Print the bodies only").short('r'),
         Flag::new("headers-only", Kind::Switch, "Print the headers only"),
+        Flag::new("subjects-only", Kind::Switch, "Print the subjects only"),
+        Flag::new("timestamp", Kind::Switch, "Print when each message arrived").short('t'),
+        Flag::new("delta-time", Kind::Switch, "Print the time since the start").short('d'),
         Flag::new("stream", Kind::Stream, "Read this stream, in order, without acknowledgements"),
         Flag::new("all", Kind::Switch, "Start at the first message of the stream"),
         Flag::new("new", Kind::Switch, "Only new messages"),
@@ -72,6 +78,7 @@ pub(super) const REQUEST: Command = Command {
             .default("1"),
         Flag::new("raw", Kind::Switch, "Print the replies only").short('r'),
         Flag::new("wait", Kind::Toggle, "Ignored: a request always waits").short('w'),
+        FORCE_STDIN,
     ]],
     ..Command::new(
         "request",
@@ -84,7 +91,7 @@ pub(super) const REPLY: Command = Command {
     script: Some(subscribe::reply),
     args: &[
         Arg::required("subject", Kind::Pattern, "Which requests, wildcards allowed"),
-        Arg::new("body", Kind::Text, "What to answer; without it, the request itself"),
+        Arg::new("body", Kind::Text, "What to answer; {{Request}} or no text is the request"),
     ],
     flags: &[&[
         Flag::new("echo", Kind::Switch, "Answer with the request itself"),

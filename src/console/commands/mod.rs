@@ -1,7 +1,7 @@
 //! The table of commands: names, arguments, flags, helps, as data.
 //!
 //! Parsing, usage errors, help, completion and "did you mean" all read this table, so either all of them know
-//! a command or none does. Names, short names and flags are those of the `nats` CLI (natscli 0.3); a script
+//! a command or none does. Names, short names and flags are those of the `nats` CLI (natscli 0.4); a script
 //! written for it works here, or is told what does not.
 
 mod absent;
@@ -9,15 +9,18 @@ mod account;
 mod app;
 mod bench;
 mod consumer;
+mod context;
 mod core;
 mod fault;
 mod kv;
 mod object;
+pub(crate) mod real;
 mod region;
 mod server;
 mod stream;
 
-pub(crate) use absent::{ABSENT_FLAGS, find_absent};
+pub(crate) use absent::{instead_of_command, instead_of_flag};
+pub(crate) use context::{CREDENTIALS, SETTINGS};
 pub use region::LEAF_OR_GATEWAY;
 
 use super::scripts::{Script, Verb};
@@ -165,6 +168,7 @@ pub static NATS: Command = Command {
         account::RTT,
         account::EVENTS,
         bench::BENCH,
+        context::CONTEXT,
         core::HELP,
         fault::FAULT,
         fault::LINK,
@@ -181,7 +185,8 @@ pub static NATS: Command = Command {
             "Each command is run by the client 'cli', which sends NATS messages. You can watch them.",
             "You can leave out the word 'nats'. To let another client run a command, type",
             "'checkout> nats pub …' or add '--as checkout'. 'cli-eu-west> nats …' runs it through a",
-            "connection in the region eu-west.",
+            "connection in the region eu-west. There is no authentication: --user, --creds and the like",
+            "are accepted and ignored. Commands and flags are those of natscli 0.4.",
         ],
     )
 };
@@ -189,10 +194,14 @@ pub static NATS: Command = Command {
 /// The flags of every command.
 const GLOBAL: &[Flag] = &[
     Flag::new("as", Kind::Client, "The client that runs the command"),
-    Flag::new("server", Kind::Server, "Ignored: the client keeps its connection").short('s'),
-    Flag::new("context", Kind::Text, "Ignored: there are no contexts here"),
+    Flag::new("server", Kind::Cluster, "A region; any other address leads to the current one")
+        .short('s'),
+    Flag::new("context", Kind::Cluster, "The context to use; each region is one"),
+    Flag::new("no-context", Kind::Switch, "Do not use the selected context's domain"),
     Flag::new("js-domain", Kind::Token, "The JetStream domain to talk to"),
     Flag::new("domain", Kind::Token, "The same as --js-domain"),
+    Flag::new("js-api-prefix", Kind::Text, "The domain as a prefix: $JS.DOMAIN.API"),
+    Flag::new("trace", Kind::Switch, "Print the API requests about streams and consumers"),
     Flag::new("timeout", Kind::Duration, "How long to wait for an answer").default("5s"),
     Flag::new("help", Kind::Switch, "Show what a command does and takes").short('h'),
 ];
@@ -333,6 +342,8 @@ mod tests {
             let group = words.fold(&NATS, |group, word| group.sub(word).expect(word));
             for (name, _) in *absent {
                 assert!(group.sub(name).is_none(), "{path} {name} is not absent");
+                let path: Vec<&str> = path.split_whitespace().chain([*name]).collect();
+                assert!(real::command(&path).is_some(), "{path:?} is not real");
             }
         }
     }

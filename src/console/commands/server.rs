@@ -1,11 +1,13 @@
 //! The commands about servers.
 
+use crate::console::scripts::mapping;
+
 use super::region::FORCE;
 use super::{Arg, Command, Flag, Kind, Verb};
 
 pub(super) const SERVER: Command = Command {
     aliases: &["srv", "sys", "system"],
-    subs: &[LS, INFO, REPORT, CLUSTER],
+    subs: &[LS, INFO, REPORT, CLUSTER, MAPPINGS],
     ..Command::new(
         "server",
         "Show the servers",
@@ -29,14 +31,38 @@ const LS: Command = Command {
 const INFO: Command = Command {
     aliases: &["i"],
     verb: Verb::ServerInfo,
-    args: &[Arg::required("server", Kind::Server, "The server's name")],
+    args: &[Arg::new("server", Kind::Server, "The server's name; without it, the client's server")],
     ..Command::new("info", "Show one server", &[])
 };
 
 const CLUSTER: Command = Command {
     aliases: &["r", "raft"],
-    subs: &[PEER_REMOVE],
+    subs: &[STEP_DOWN, PEER_REMOVE],
     ..Command::new("cluster", "Manage the meta group", &[])
+};
+
+const STEP_DOWN: Command = Command {
+    aliases: &["stepdown", "sd", "elect", "down", "d"],
+    verb: Verb::MetaStepDown,
+    flags: &[&[
+        Flag::new("cluster", Kind::Cluster, "The cluster of the next leader"),
+        Flag::new("tags", Kind::Text, "A tag of the next leader").many(),
+        Flag::new("host", Kind::Server, "The next leader"),
+        Flag::new("force", Kind::Switch, "Ignored: without a leader, no server can step down")
+            .short('f'),
+    ]],
+    ..Command::new("step-down", "Make the meta leader step down, so that another is elected", &[])
+};
+
+const MAPPINGS: Command = Command {
+    aliases: &["mapping"],
+    script: Some(mapping::mappings),
+    args: &[
+        Arg::required("source", Kind::Pattern, "The subjects to rewrite, such as orders.*"),
+        Arg::required("dest", Kind::Text, "What they are rewritten to, such as eu.{{wildcard(1)}}"),
+        Arg::required("subject", Kind::Subject, "The subject to try"),
+    ],
+    ..Command::new("mappings", "Try a subject transform; it changes no server", &[])
 };
 
 const PEER_REMOVE: Command = Command {

@@ -34,6 +34,7 @@ const CONFIG: &[Flag] = &[
     Flag::new("compression", Kind::OneOf(&["none", "s2"]), "How its file is compressed"),
     Flag::new("replicas", Kind::Number, "The number of replicas"),
     Flag::new("tag", Kind::Text, "Place it on servers with this tag").many(),
+    Flag::new("tags", Kind::Text, "Place it on servers with this tag").many(),
     Flag::new("cluster", Kind::Text, "Place it in this cluster"),
     Flag::new("ack", Kind::Toggle, "Acknowledge publishes").default("true"),
     Flag::new(
@@ -58,6 +59,7 @@ const CONFIG: &[Flag] = &[
     Flag::new("source", Kind::Origin, "Copy from this stream: its name, or its settings as JSON")
         .many(),
     Flag::new("allow-batch", Kind::Toggle, "Allow batch publishing"),
+    Flag::new("allow-fast", Kind::Toggle, "Allow fast batch publishing"),
     Flag::new("allow-counter", Kind::Switch, "Make every subject a counter"),
     Flag::new("allow-schedules", Kind::Toggle, "Allow scheduled messages"),
     Flag::new("allow-rollup", Kind::Toggle, "Allow a message to replace all before it"),

@@ -32,6 +32,7 @@ const FOR_TYPING: &[&str] = &[
     "domain",
     "dry-run",
     "force",
+    "force-stdin",
     "help",
     "json",
     "names",
@@ -123,7 +124,10 @@ impl Form {
         let global = NATS.flags().filter(|flag| flag.name == "as");
         for flag in command.flags().chain(global) {
             let known = self.fields.iter().any(|field| field.flag_name() == Some(flag.name));
-            if known || FOR_TYPING.contains(&flag.name) {
+            // Some flags have a second name, such as --tag and --tags.
+            let first = command.flags().find(|other| other.help == flag.help);
+            if known || first.is_some_and(|first| first != flag) || FOR_TYPING.contains(&flag.name)
+            {
                 continue;
             }
             match flag.kind.parts() {

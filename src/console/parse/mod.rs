@@ -8,7 +8,10 @@ use std::collections::BTreeMap;
 
 use crate::samples::as_command;
 
-use super::commands::{ABSENT_FLAGS, Arg, Command, Flag, Kind, NATS, find_absent};
+use super::commands::{
+    Arg, CREDENTIALS, Command, Flag, Kind, NATS, SETTINGS, instead_of_command, instead_of_flag,
+    real,
+};
 use super::scripts::{Invocation, Verb};
 use super::suggest::nearest;
 use super::usage::UsageError;
@@ -40,6 +43,7 @@ pub fn parse(line: &str) -> Result<Parsed, UsageError> {
         // `sub = await nc.subscribe(…)` begins with a command.
         UsageError::OpenQuote
         | UsageError::UnknownCommand { .. }
+        | UsageError::Absent { .. }
         | UsageError::Unexpected { .. } => match as_command(line) {
             Some(command) => UsageError::Python { command },
             None => error,
@@ -124,6 +128,13 @@ impl Parser {
         if command.subs.is_empty() {
             let rest = command.args.last().filter(|last| last.kind == Kind::Condition);
             let Some(arg) = command.args.get(self.args.len()).or(rest) else {
+                if self.path() == ["sub"] {
+                    let instead = "use a wildcard, or another 'nats sub'";
+                    return Err(UsageError::Absent {
+                        what: "a second subject".to_owned(),
+                        instead,
+                    });
+                }
                 return Err(UsageError::Unexpected { word: word.to_owned(), path: self.path() });
             };
             check(arg.kind, word, || arg_name(arg))?;
@@ -139,7 +150,7 @@ impl Parser {
             self.help = true;
             return Ok(());
         }
-        if let Some(instead) = find_absent(&self.path(), word) {
+        if let Some(instead) = instead_of_command(&self.path(), word) {
             let path = self.path().into_iter().chain([word]).collect::<Vec<_>>().join(" ");
             return Err(UsageError::Absent { what: format!("'{path}'"), instead });
         }
@@ -169,8 +180,14 @@ impl Parser {
                 Some(_) => Err(UsageError::SwitchValue { flag: format!("--no-{}", flag.name) }),
             };
         }
-        if ABSENT_FLAGS.contains(&name) {
-            return Err(UsageError::Absent { what: format!("--{name}"), instead: "" });
+        if let Some(flag) = CREDENTIALS.iter().chain(SETTINGS).find(|flag| flag.name == name) {
+            self.flag(flag, value, rest)?;
+            self.flags.remove(flag.name);
+            self.flags.entry("@ignored").or_default().push(name.to_owned());
+            return Ok(());
+        }
+        if real::flags(&self.path()).any(|flag| flag.is_called(name)) {
+            return Err(absent_flag(name));
         }
         let known = || self.reachable().map(|flag| flag.name);
         // Many flags abbreviate this word.
@@ -193,6 +210,9 @@ impl Parser {
         while let Some(letter) = letters.next() {
             let Some(flag) = self.find(|flag| flag.short == Some(letter)) else {
                 let (flag, path) = (format!("-{letter}"), self.path());
+                if let Some(real) = real::flags(&path).find(|real| real.short == Some(letter)) {
+                    return Err(absent_flag(real.name));
+                }
                 return Err(UsageError::UnknownFlag { flag, long: false, near: None, path });
             };
             let value = letters.as_str();
@@ -231,7 +251,13 @@ impl Parser {
         let Some(value) = value.or_else(|| rest.next_if(next)) else {
             return Err(UsageError::MissingValue { flag: format!("--{}", flag.name) });
         };
-        check(flag.kind, value, || format!("--{}", flag.name))?;
+        check(flag.kind, value, || format!("--{}", flag.name)).map_err(|error| {
+            let real = real::flags(&self.path()).find(|real| real.name == flag.name);
+            match real.is_some_and(|real| real.words().any(|word| word == value)) {
+                true => absent_flag(&format!("{} {value}", flag.name)),
+                false => error,
+            }
+        })?;
         self.set(flag, value)
     }
 
@@ -267,6 +293,11 @@ impl Parser {
         if let Some(arg) = self.command().args.get(self.args.len()).filter(|arg| arg.required) {
             return Err(UsageError::MissingArgument { name: arg.name, path: self.path() });
         }
+        if let Some(prefix) = self.flags.remove("js-api-prefix").and_then(|mut values| values.pop())
+            && let Some(domain) = domain_of_prefix(&prefix)?
+        {
+            self.flags.insert("js-domain", vec![domain.to_owned()]);
+        }
         if let Some(named) = self.flags.remove("as").and_then(|mut values| values.pop()) {
             self.client = Some(named);
         }
@@ -290,6 +321,25 @@ impl Parser {
             found.word(word)?;
         }
         Ok(Parsed::Help(found.path()))
+    }
+}
+
+fn absent_flag(name: &str) -> UsageError {
+    UsageError::Absent { what: format!("--{name}"), instead: instead_of_flag(name) }
+}
+
+/// Returns the domain that a prefix of the JetStream API stands for; none for the usual prefix.
+fn domain_of_prefix(prefix: &str) -> Result<Option<&str>, UsageError> {
+    match prefix.split_terminator('.').collect::<Vec<_>>()[..] {
+        ["$JS", "API"] => Ok(None),
+        ["$JS", domain, "API"] => {
+            check(Kind::Token, domain, || "the domain in --js-api-prefix".to_owned())?;
+            Ok(Some(domain))
+        }
+        _ => Err(UsageError::Absent {
+            what: "a prefix that another account exports".to_owned(),
+            instead: "all clients share one account here; a domain has the prefix '$JS.DOMAIN.API'",
+        }),
     }
 }
 

@@ -47,6 +47,7 @@ pub(super) fn apply(config: &mut StreamConfig, line: &Invocation) -> Result<(), 
         ("allow-mirror-direct", &mut config.mirror_direct),
         ("allow-msg-ttl", &mut config.allow_msg_ttl),
         ("allow-batch", &mut config.allow_atomic),
+        ("allow-fast", &mut config.allow_batched),
         ("allow-counter", &mut config.allow_msg_counter),
         ("allow-schedules", &mut config.allow_msg_schedules),
     ] {
@@ -149,15 +150,16 @@ fn limits(config: &mut StreamConfig, line: &Invocation) -> Result<(), String> {
 }
 
 fn place(config: &mut StreamConfig, line: &Invocation) {
-    if !line.has_flag("cluster") && !line.has_flag("tag") {
+    let tags = [line.all("tag"), line.all("tags")].concat();
+    if !line.has_flag("cluster") && tags.is_empty() {
         return;
     }
     let mut placement = config.placement.take().unwrap_or_default();
     if let Some(cluster) = line.text("cluster") {
         placement.cluster = cluster.to_owned();
     }
-    if line.has_flag("tag") {
-        placement.tags = line.all("tag").iter().filter(|tag| !tag.is_empty()).cloned().collect();
+    if !tags.is_empty() {
+        placement.tags = tags.into_iter().filter(|tag| !tag.is_empty()).collect();
     }
     config.placement = Some(placement).filter(|placement| *placement != Placement::default());
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::client::object::File;
 use crate::console::format::parse_bytes;
-use crate::kernel::Span;
+use crate::kernel::{Rng, Span};
 use crate::nats::time::parse_duration;
 
 use super::{Run, ScriptResult, Verb};
@@ -92,10 +92,9 @@ impl Invocation {
         self.flags.insert(flag, vec![value.to_owned()]);
     }
 
-    /// Changes the texts that may contain templates: arguments and headers.
-    pub(crate) fn each_text(&mut self, mut change: impl FnMut(&mut String)) {
-        self.args.iter_mut().for_each(&mut change);
-        self.flags.get_mut("header").into_iter().flatten().for_each(change);
+    /// Returns a source of random numbers that gives the same ones each time the script runs.
+    pub(crate) fn rng(&self) -> Rng {
+        Rng::new(self.text("@seed").and_then(|seed| seed.parse().ok()).unwrap_or(0))
     }
 
     /// Returns the JetStream domain to use, if the line names one.

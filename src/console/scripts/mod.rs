@@ -13,6 +13,7 @@ pub(super) mod events;
 pub(super) mod graph;
 mod invocation;
 pub(super) mod kv;
+pub(super) mod mapping;
 mod message;
 pub(super) mod object;
 pub(super) mod publish;
@@ -33,7 +34,7 @@ mod verb;
 
 pub use invocation::Invocation;
 pub use trace::TRACES;
-pub use verb::Verb;
+pub use verb::{ContextAction, Verb};
 
 pub(crate) use invocation::{Script, patterns};
 pub(crate) use run::{OpView, Run, ScriptResult, Stop, describe_failure};
@@ -43,5 +44,9 @@ mod tests;
 
 /// Runs the script of a command. Some have none: their output is complete when they are typed.
 pub(crate) fn run(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    line.all("@notes").iter().for_each(|note| run.hint(note));
+    if line.on("trace") {
+        run.set_tracing();
+    }
     line.script.map_or(Ok(()), |script| script(run, line))
 }

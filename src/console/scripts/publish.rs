@@ -1,6 +1,7 @@
 //! `nats pub` and `nats request`.
 
 use super::Invocation;
+use crate::client::cli_template::{self, Values};
 use crate::client::{Call, Draft, Outcome};
 use crate::console::format::{comma, quoted};
 use crate::kernel::{Span, Time};
@@ -10,34 +11,89 @@ use crate::nats::time::go_duration;
 
 use super::message::{body, header_lines};
 use super::run::describe_failure;
-use super::{OpView, Run, ScriptResult};
+use super::{OpView, Run, ScriptResult, Stop};
 
 /// The number of messages above which the CLI shows a progress bar instead of a line for each.
 const LINES: u32 = 20;
+/// The most messages that a line sends with a call for each: a client remembers only its latest operations.
+const MOST_CALLS: u32 = 200;
+/// The longest that the console waits for a line that sleeps. A slower one goes on in the background.
+const PATIENCE: Span = Span::secs(20);
 /// The default time that a request waits.
 const TIMEOUT: Span = Span::secs(5);
+/// The placeholder for the number of a message, which the client fills in.
+const COUNT: &str = "{{Count}}";
 
 /// `nats pub`
 pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    let (message, count) = (draft(line), count(line));
-    let quiet = line.on("quiet");
+    let mut count = count(line);
+    let sleep = line.span("sleep").filter(|sleep| *sleep > Span::ZERO && count > 1);
+    let is_random =
+        line.args.iter().chain(line.all("header")).any(|text| cli_template::is_random(text));
+    if count > MOST_CALLS && sleep.is_some() {
+        run.hint(format!(
+            "With --sleep, at most {MOST_CALLS} messages. Type the command again for more."
+        ));
+        count = MOST_CALLS;
+    } else if count > MOST_CALLS && is_random {
+        run.hint(format!("With more than {MOST_CALLS} messages, all get the same random text."));
+    }
+    if sleep.is_some_and(|sleep| sleep.0.saturating_mul(count.into()) > PATIENCE.0) {
+        run.hint("This goes on while time runs, and you can type other commands. Ctrl+C stops it.");
+        run.set_continuous();
+    }
+    let is_told = !line.on("quiet") && count <= LINES;
+    let mut sent = 0;
+    let result = if sleep.is_some() || is_random && count <= MOST_CALLS {
+        (1..=count).try_for_each(|n| {
+            if n > 1 {
+                run.pause(sleep.unwrap_or(Span::ZERO));
+            }
+            let now = run.at();
+            send(run, line, &|| nth(line, n, now), 1, is_told).map(|()| sent = n)
+        })
+    } else {
+        let id_suffix = if count > 1 { COUNT } else { "" };
+        let values = Values { count: COUNT, id_suffix, now: run.at(), request: None };
+        send(run, line, &|| filled(line, &values), count, is_told).map(|()| sent = count)
+    };
+    // In place of the progress bar.
+    if !line.on("quiet") && count > LINES && sent > 0 && !matches!(result, Err(Stop::Failed)) {
+        let noun = if sent == 1 { "message" } else { "messages" };
+        run.print(format!("Published {} {noun}", comma(sent.into())));
+    }
+    result
+}
+
+/// Publishes messages with one call, and prints a line for each if `is_told`. `message` makes their draft,
+/// which may be large, and is not needed each time the script runs.
+fn send(
+    run: &mut Run<'_>,
+    line: &Invocation,
+    message: &dyn Fn() -> Draft,
+    count: u32,
+    is_told: bool,
+) -> ScriptResult {
     let print = |run: &mut Run<'_>, at: Time, n: u32| {
-        if !quiet && count <= LINES {
-            let numbered = numbered(&message, n.into());
+        if is_told {
+            let numbered = numbered(&message(), n.into());
             let (size, subject) = (numbered.text.len(), quoted(&numbered.subject));
             run.log(at, format!("Published {size} bytes to {subject}"));
         }
     };
     if !line.on("jetstream") {
-        let outcome = run.ask(Call::Publish { message: message.clone(), count })?;
+        let view = run.op_with(|| Call::Publish { message: message(), count })?;
+        let outcome = view.outcome.ok_or(Stop::Waiting)?;
         let Outcome::Sent { .. } = outcome else {
             return Err(run.fail(describe_failure(outcome)));
         };
+        run.advance_past(view);
         (1..=count).for_each(|n| print(run, run.at(), n));
-        return bar(run, quiet, u64::from(count), count);
+        return Ok(());
     }
     // The CLI sends each message once; only applications' clients retry.
-    let view = run.op(Call::JsPublish { message: message.clone(), count, retries: 0 })?;
+    let view = run.op_with(|| Call::JsPublish { message: message(), count, retries: 0 })?;
+    run.advance_past(view);
     let ended = view.ended.unwrap_or(view.started);
     let acks: &[Message] = match view.outcome {
         Some(Outcome::Acked { acks, .. }) => acks,
@@ -66,14 +122,14 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         if let Some(total) = &ack.val {
             stored.push_str(&format!(" Counter Value: {total}"));
         }
-        if !quiet && count <= LINES {
+        if is_told {
             run.log(ended, stored);
         }
     }
     let acked = acks.len() as u64;
     match view.outcome {
-        None => Err(super::Stop::Waiting),
-        Some(Outcome::Acked { .. }) => bar(run, quiet, acked, count),
+        None => Err(Stop::Waiting),
+        Some(Outcome::Acked { .. }) => Ok(()),
         Some(outcome) => {
             if acked > 0 && acked < u64::from(count) {
                 print(run, ended, u32::try_from(acked + 1).unwrap_or(count));
@@ -87,14 +143,6 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     }
 }
 
-/// Prints a line in place of the progress bar.
-fn bar(run: &mut Run<'_>, quiet: bool, done: u64, count: u32) -> ScriptResult {
-    if !quiet && count > LINES {
-        run.print(format!("Published {} messages", comma(done.into())));
-    }
-    Ok(())
-}
-
 /// `nats request`
 pub(crate) fn request(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let raw = line.on("raw");
@@ -104,9 +152,8 @@ pub(crate) fn request(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         Ok(0) | Err(_) => u32::MAX,
         Ok(n) => n,
     };
-    let message = draft(line);
     for n in 1..=count(line) {
-        let message = numbered(&message, n.into());
+        let message = nth(line, n, run.at());
         if !raw {
             run.log(run.at(), format!("Sending request on {}", quoted(&message.subject)));
         }
@@ -114,7 +161,7 @@ pub(crate) fn request(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         match view.outcome {
             None => {
                 each_reply(run, view, &[], raw);
-                return Err(super::Stop::Waiting);
+                return Err(Stop::Waiting);
             }
             Some(Outcome::Replies(replies)) => each_reply(run, view, replies, raw),
             Some(Outcome::TimedOut { after, replies }) => {
@@ -129,6 +176,9 @@ pub(crate) fn request(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
             }
             Some(Outcome::NoResponders) => {
                 run.log(view.ended.unwrap_or(view.started), "No responders are available");
+                if line.arg(0).is_some_and(|subject| subject.starts_with("$SYS.")) {
+                    run.hint("The system account is not simulated. See 'nats help server'.");
+                }
                 return Ok(());
             }
             Some(other) => return Err(run.fail(describe_failure(other))),
@@ -160,7 +210,7 @@ fn each_reply(run: &mut Run<'_>, view: &OpView<'_>, replies: &[Message], raw: bo
     }
 }
 
-/// Returns the message of a line; `{{Count}}` is not filled in yet.
+/// Returns the message of a line; its template functions are not filled in yet.
 pub(super) fn draft(line: &Invocation) -> Draft {
     let header = |text: &String| {
         let (name, value) = text.split_once(':').unwrap_or((text, ""));
@@ -174,9 +224,24 @@ pub(super) fn draft(line: &Invocation) -> Draft {
     }
 }
 
+/// Returns the message of a line with its template functions filled in.
+fn filled(line: &Invocation, values: &Values<'_>) -> Draft {
+    let (mut message, mut rng) = (draft(line), line.rng().fork(values.count));
+    let headers = message.headers.iter_mut().map(|(_, value)| value);
+    for text in [&mut message.subject, &mut message.text].into_iter().chain(headers) {
+        *text = cli_template::fill(text, values, &mut rng);
+    }
+    message
+}
+
+/// Returns the n-th message of a line, which is sent at this time.
+fn nth(line: &Invocation, n: u32, now: Time) -> Draft {
+    filled(line, &Values { count: &n.to_string(), now, ..Values::default() })
+}
+
 /// Returns the n-th message of a draft.
 pub(super) fn numbered(message: &Draft, n: u64) -> Draft {
-    let fill = |text: &String| text.replace("{{Count}}", &n.to_string());
+    let fill = |text: &String| text.replace(COUNT, &n.to_string());
     Draft {
         subject: fill(&message.subject),
         reply: message.reply.clone(),

@@ -65,6 +65,7 @@ pub(crate) struct Run<'a> {
     dialect: Dialect,
     goes_on: bool,
     ends: bool,
+    traces: bool,
     lines: Vec<Line>,
     /// The questions with which it has ended; none if there is no one to ask.
     questions: Option<Vec<Question>>,
@@ -87,6 +88,7 @@ impl<'a> Run<'a> {
             dialect: Dialect::Go,
             goes_on: false,
             ends: false,
+            traces: false,
             lines: Vec::new(),
             questions: None,
         }
@@ -179,6 +181,11 @@ impl<'a> Run<'a> {
         self.ends
     }
 
+    /// Makes the script print its API requests and their answers, as `--trace` does.
+    pub(crate) fn set_tracing(&mut self) {
+        self.traces = true;
+    }
+
     /// Returns the output.
     pub(crate) fn into_lines(mut self) -> Vec<Line> {
         // The CLI often ends with blank lines to set off the prompt; the page has its own spacing.
@@ -229,8 +236,13 @@ impl<'a> Run<'a> {
 
     /// Runs the next operation; it may not have an outcome yet.
     pub(crate) fn op(&mut self, call: Call) -> ScriptResult<&'a OpView<'a>> {
+        self.op_with(|| call)
+    }
+
+    /// Runs the next operation, whose call is made only if it has not been issued yet.
+    pub(crate) fn op_with(&mut self, call: impl FnOnce() -> Call) -> ScriptResult<&'a OpView<'a>> {
         let Some(view) = self.ops.get(self.used) else {
-            return Err(Stop::Ask(Box::new(call.in_domain(self.domain)), self.at));
+            return Err(Stop::Ask(Box::new(call().in_domain(self.domain)), self.at));
         };
         self.used += 1;
         Ok(view)
@@ -280,6 +292,10 @@ impl<'a> Run<'a> {
             None => format!("$JS.API.{endpoint}"),
         };
         let body = body.into();
+        if self.traces {
+            self.log(self.at, format!(">>> {subject}"));
+            self.print_all(body.lines().chain([""]).map(str::to_owned));
+        }
         let call = match self.timeout {
             None => Call::Api { subject, body },
             Some(timeout) => Call::Request {
@@ -288,7 +304,14 @@ impl<'a> Run<'a> {
                 replies: 1,
             },
         };
-        self.ask(call)
+        let outcome = self.ask(call)?;
+        if let (true, Outcome::Replies(replies)) = (self.traces, outcome) {
+            for reply in replies {
+                self.log(self.at, format!("<<< {}", reply.text()));
+                self.print("");
+            }
+        }
+        Ok(outcome)
     }
 }
 

@@ -9,7 +9,7 @@ use crate::kernel::Time;
 use crate::nats::Message;
 use crate::nats::api::response::StreamNamesResponse;
 use crate::nats::api::to_json_text;
-use crate::nats::time::rfc3339;
+use crate::nats::time::{go_duration, rfc3339, utc};
 
 use super::message::{header_lines, received};
 use super::run::describe_failure;
@@ -41,13 +41,20 @@ pub(crate) fn subscribe(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         }
         view
     };
-    for (n, (_, message)) in numbered_messages(run, view) {
+    for (n, (at, message)) in numbered_messages(run, view) {
         if raw {
             run.print(message.text());
             continue;
         }
-        run.print(head(n, message, stream));
-        received(run, message, line.on("headers-only"));
+        let time = match (line.on("timestamp"), line.on("delta-time")) {
+            (true, _) => format!(" @ {}", utc(at).strftime("%b %e %H:%M:%S%.6f")),
+            (_, true) => format!(" @ {}", go_duration(at.since(view.started).as_nanos())),
+            _ => String::new(),
+        };
+        run.print(format!("[#{n}]{time} {}", head(message, stream)));
+        if !line.on("subjects-only") {
+            received(run, message, line.on("headers-only"));
+        }
     }
     end(run, view)
 }
@@ -113,19 +120,19 @@ fn ordered<'a>(
     Ok(view)
 }
 
-/// Returns the line above a message.
-fn head(n: u64, message: &Message, stream: bool) -> String {
+/// Returns the line above a message, without its number.
+fn head(message: &Message, stream: bool) -> String {
     let subject = quoted(&message.subject);
     match (Delivery::of(message), &message.reply) {
         (Some(told), _) if stream => format!(
-            "[#{n}] Received JetStream message: stream: {} seq {} / subject: {} / time: {}",
+            "Received JetStream message: stream: {} seq {} / subject: {} / time: {}",
             told.stream,
             told.stream_seq,
             message.subject,
             whole_seconds(told.stored)
         ),
         (Some(told), _) => format!(
-            "[#{n}] Received JetStream message: consumer: {} > {} / subject: {} / delivered: {} / consumer seq: {} / stream seq: {}",
+            "Received JetStream message: consumer: {} > {} / subject: {} / delivered: {} / consumer seq: {} / stream seq: {}",
             told.stream,
             told.consumer,
             message.subject,
@@ -133,8 +140,8 @@ fn head(n: u64, message: &Message, stream: bool) -> String {
             told.consumer_seq,
             told.stream_seq
         ),
-        (None, Some(reply)) => format!("[#{n}] Received on {subject} with reply {}", quoted(reply)),
-        (None, None) => format!("[#{n}] Received on {subject}"),
+        (None, Some(reply)) => format!("Received on {subject} with reply {}", quoted(reply)),
+        (None, None) => format!("Received on {subject}"),
     }
 }
 

@@ -39,6 +39,10 @@ pub enum Verb {
     ReportJetStream,
     /// `nats server report connections`
     ReportConnections,
+    /// `nats server cluster step-down`
+    MetaStepDown,
+    /// `nats context …`
+    Context(ContextAction),
     /// `nats help`
     Help,
     /// `fault …`, for each kind of fault
@@ -79,4 +83,25 @@ pub enum Verb {
     Answer,
     /// `until`
     Until,
+}
+
+/// A subcommand of `nats context`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ContextAction {
+    /// `add`
+    Add,
+    /// `copy`
+    Copy,
+    /// `ls`
+    List,
+    /// `rm`
+    Remove,
+    /// `select`
+    Select,
+    /// `unselect`
+    Unselect,
+    /// `previous`
+    Previous,
+    /// `info` and `validate`
+    Show,
 }

@@ -17,6 +17,7 @@ use crate::client::{Call, OpId, Outcome};
 use crate::kernel::{Rng, Span};
 use crate::world::{ClientSpec, Input, Role, World};
 
+mod context;
 mod progress;
 mod terminal;
 
@@ -24,6 +25,7 @@ use progress::script;
 pub(super) use terminal::{Label, base_name, new_file};
 
 use super::complete::{Completion, complete};
+use super::contexts::Contexts;
 use super::echo::echo;
 use super::entry::{Entry, EntryKind, IssuedOp, Output, State};
 use super::facts::Facts;
@@ -32,7 +34,7 @@ use super::parse::{Parsed, parse};
 use super::scripts::{self, Invocation, Stop, Verb};
 use super::usage::{UsageError, help};
 use super::world_facts;
-use super::{regions, reports, servers, template, topology};
+use super::{chance, regions, reports, servers, topology};
 
 /// The default time that the real CLI waits for an answer. The client is given only a different one.
 const TIMEOUT: Span = Span::secs(5);
@@ -46,6 +48,7 @@ pub struct Session {
     awaited: Option<String>,
     /// True while a person enters a line, who can answer questions.
     may_ask: bool,
+    contexts: Contexts,
 }
 
 /// The result of a line.
@@ -66,6 +69,7 @@ impl Session {
             files: Vec::new(),
             awaited: None,
             may_ask: false,
+            contexts: Contexts::default(),
         }
     }
 
@@ -141,7 +145,12 @@ impl Session {
                 self.awaited = Some(condition.trim().to_owned());
                 (fixed(Vec::new(), true), self.client.clone(), Vec::new())
             }
+            Parsed::Run(invocation @ Invocation { verb: Verb::Context(action), .. }) => {
+                let client = self.client.clone();
+                (self.run_context(action, &invocation, world), client, Vec::new())
+            }
             Parsed::Run(mut invocation) => {
+                let notes = self.contexts.connect(&mut invocation, &self.client, world);
                 if let Some(done) = topology::run(&invocation, world) {
                     let what = match done.inputs.as_slice() {
                         [] => fixed(done.lines, done.fine),
@@ -150,7 +159,7 @@ impl Session {
                     return Ok(self.push_entry(
                         line,
                         self.client.clone(),
-                        what,
+                        what.with_notes(notes),
                         done.inputs,
                         world,
                     ));
@@ -172,7 +181,7 @@ impl Session {
                 }
                 let (what, input) = self.begin(invocation, &client, line, world)?;
                 let added = added.filter(|_| input.is_some());
-                (what, client, added.into_iter().chain(input).collect())
+                (what.with_notes(notes), client, added.into_iter().chain(input).collect())
             }
         };
         Ok(self.push_entry(line, client, what, inputs, world))
@@ -271,6 +280,9 @@ impl Session {
                 return Ok((fixed(lines, fine), None));
             }
             Verb::ServerInfo => {
+                let own =
+                    console.connection().connected_to().filter(|_| invocation.args.is_empty());
+                invocation.args.extend(own.map(|server| world.name(server).to_owned()));
                 let (lines, found) = match world.full_name(invocation.arg(0).unwrap_or_default()) {
                     Ok(_) => servers::info(&invocation, &facts),
                     Err(why) => (vec![Line::error(why)], false),
@@ -284,7 +296,7 @@ impl Session {
         }
         // The same line at the same moment gets the same IDs in every replay.
         let mut rng = Rng::new(world.position() ^ world.now().nanos()).fork(line);
-        template::expand_templates(&mut invocation, &facts, &mut rng);
+        chance::draw(&mut invocation, &mut rng);
         world_facts::connection(world, console, &mut invocation);
         let path = invocation.arg(1).filter(|_| invocation.verb == Verb::ObjectPut);
         let file = path.or_else(|| invocation.text("config")).and_then(|path| self.file(path));

@@ -4,7 +4,7 @@ use super::*;
 
 impl TestConsole {
     /// Lets time pass, giving the world the inputs of running lines.
-    fn waits(&mut self, span: Span) {
+    pub(super) fn waits(&mut self, span: Span) {
         self.waits_in_steps(span, Span::millis(50));
     }
 

@@ -112,7 +112,7 @@ Cluster Information:
             ("nats kv del CONFIG -f", "Bucket CONFIG was removed. (The real CLI prints nothing.)"),
             (
                 "nats kv get CONFIG x",
-                "nats: error: nats: bucket not found\n'nats kv ls' lists all buckets.",
+                "nats: error: nats: bucket not found\n'nats kv ls' lists all buckets. 'nats kv add CONFIG' creates this one.",
             ),
             ("nats kv ls", "No Key-Value buckets found"),
         ],
@@ -148,7 +148,8 @@ fn a_watch_shows_what_is_and_what_comes() {
     let last = console.session.entries().last().expect("an entry");
     let output = console.session.render(last, &console.world);
     let said: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
-    assert_eq!(said, ["nats: error: nats: bucket not found", "'nats kv ls' lists all buckets."]);
+    let hint = "'nats kv ls' lists all buckets. 'nats kv add NOPE' creates this one.";
+    assert_eq!(said, ["nats: error: nats: bucket not found", hint]);
 }
 
 #[test]

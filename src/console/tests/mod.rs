@@ -9,9 +9,12 @@ mod graph;
 mod invocations;
 mod kv;
 mod mirrors;
+mod natscli;
 mod object;
 mod terminal;
 mod trace;
+mod tutorials;
+mod walkthroughs;
 
 use super::{Output, Session, State};
 use crate::kernel::Span;

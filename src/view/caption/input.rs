@@ -161,6 +161,13 @@ fn condition(
             .text(" cannot be read there any more")
         }
         Condition::Damage(None) => out.text("The disk of ").process(names, me).text(" is repaired"),
+        Condition::HandOver { stream, to } => {
+            let out = out.process(names, *to).text(" is asked to take over as the ");
+            match stream {
+                Some(stream) => out.text("leader of ").code(stream),
+                None => out.text("meta leader"),
+            }
+        }
         Condition::ElectionBias { bias, .. } => out.process(names, me).text(match bias {
             None => " leaves its next election to chance",
             Some(ElectionBias::First) => " will be the first to campaign at the next election",

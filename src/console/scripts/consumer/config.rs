@@ -218,17 +218,22 @@ fn backoff(config: &mut ConsumerConfig, line: &Invocation) -> Result<(), String>
 }
 
 fn groups(config: &mut ConsumerConfig, line: &Invocation) -> Result<(), String> {
-    match (line.all("pinned-groups"), line.all("overflow-groups")) {
-        ([], []) => {}
-        (pinned, []) => {
+    match (line.all("pinned-groups"), line.all("overflow-groups"), line.all("prioritized-groups")) {
+        ([], [], []) => {}
+        ([], [], prioritized) => {
+            config.priority_policy = PriorityPolicy::Prioritized;
+            config.priority_groups = prioritized.to_vec();
+        }
+        (pinned, [], []) => {
             config.priority_policy = PriorityPolicy::PinnedClient;
             config.priority_groups = pinned.to_vec();
             config.priority_timeout = nanos(line.span("pinned-ttl").unwrap_or(Span::ZERO));
         }
-        ([], overflow) => {
+        ([], overflow, []) => {
             config.priority_policy = PriorityPolicy::Overflow;
             config.priority_groups = overflow.to_vec();
         }
+        ([], ..) | (_, [], _) => return Err("prioritized groups exclude other groups".to_owned()),
         _ => return Err("setting both overflow and pinned groups are not supported".to_owned()),
     }
     Ok(())

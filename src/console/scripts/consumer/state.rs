@@ -1,6 +1,7 @@
-//! `nats consumer info`, `state`, `pause`, `resume`, `unpin` and `cluster step-down`.
+//! `nats consumer info`, `state`, `pause`, `resume`, `reset`, `unpin` and `cluster step-down`.
 
 use serde::Serialize;
+use serde_json::json;
 
 use crate::console::format::{date_time, pretty_json, quoted};
 use crate::console::scripts::Invocation;
@@ -9,7 +10,9 @@ use crate::console::scripts::stream::confirm;
 use crate::console::scripts::{Run, ScriptResult};
 use crate::kernel::Span;
 use crate::nats::api::response::{EmptyResponse, SuccessResponse};
-use crate::nats::api::{ClientTime, ConsumerPauseResponse, PriorityPolicy, to_json_text};
+use crate::nats::api::{
+    ClientTime, ConsumerInfo, ConsumerPauseResponse, PriorityPolicy, to_json_text,
+};
 use crate::nats::time::utc;
 
 use super::config::moment;
@@ -86,6 +89,18 @@ fn send_pause(
     let paused: Result<ConsumerPauseResponse, String> =
         run.api(&format!("CONSUMER.PAUSE.{stream}.{name}"), body)?;
     run.check("", paused)
+}
+
+/// `nats consumer reset`
+pub(crate) fn reset(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    let info = pick(run, line)?;
+    confirm(run, line, "Really reset the consumer")?;
+    let body = line.number("sequence").map(|seq| json!({ "seq": seq }).to_string());
+    let endpoint = format!("CONSUMER.RESET.{}.{}", info.stream_name, info.name);
+    let after: Result<ConsumerInfo, String> = run.api(&endpoint, body.unwrap_or_default())?;
+    let after = run.check("", after)?;
+    run.print_all(show::consumer(&after, true));
+    Ok(())
 }
 
 /// `nats consumer unpin`

@@ -46,7 +46,9 @@ fn print_failure(run: &mut Run<'_>, act: OpKind, bucket: &str, outcome: &Outcome
     });
     match outcome {
         Outcome::Kv(Err(KvError::BucketNotFound)) => {
-            run.hint("'nats kv ls' lists all buckets.");
+            run.hint(format!(
+                "'nats kv ls' lists all buckets. 'nats kv add {bucket}' creates this one."
+            ));
         }
         Outcome::Invalid(why) => {
             if let Some((_, right)) = why.split_once(": ") {

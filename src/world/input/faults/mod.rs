@@ -27,6 +27,7 @@ mod sentences;
 mod slow_disk;
 mod split_vote;
 mod stop;
+mod take_over;
 mod target;
 mod win;
 
@@ -55,11 +56,12 @@ pub use power_cut::POWER_CUT;
 pub use slow_disk::SLOW_DISK;
 pub use split_vote::SPLIT_VOTE;
 pub use stop::STOP;
+pub use take_over::TAKE_OVER;
 pub use target::Target;
 pub use win::WIN;
 
 /// All kinds of faults, in the order of lists and menus.
-pub static FAULTS: [&FaultKind; 18] = [
+pub static FAULTS: [&FaultKind; 19] = [
     &CRASH,
     &CRASH_AFTER_APPEND,
     &POWER_CUT,
@@ -78,6 +80,7 @@ pub static FAULTS: [&FaultKind; 18] = [
     &DUPLICATE,
     &WIN,
     &SPLIT_VOTE,
+    &TAKE_OVER,
 ];
 
 /// A fault: one that is injected, or one that is active in a world.

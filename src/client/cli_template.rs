@@ -1,0 +1,95 @@
+//! The template functions of the `nats` CLI, for subjects, headers and bodies. Applications have
+//! [placeholders of their own](super::template).
+
+use crate::kernel::{Rng, Time};
+use crate::nats::nuid;
+use crate::nats::time::{rfc3339, utc};
+
+/// The length in bytes at which a text stops growing. It is more than a server accepts by default.
+const LONGEST: usize = 2 << 20;
+
+/// The values for the functions in one message.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Values<'a> {
+    /// The text for `{{Count}}`.
+    pub count: &'a str,
+    /// The text after each `{{ID}}`. It tells messages apart that are made from one filled text.
+    pub id_suffix: &'a str,
+    /// The time of the message.
+    pub now: Time,
+    /// The request, if the message is a reply.
+    pub request: Option<&'a str>,
+}
+
+/// Fills in the functions of a text. Unknown ones stay unchanged.
+pub fn fill(text: &str, values: &Values<'_>, rng: &mut Rng) -> String {
+    let mut filled = String::new();
+    let mut rest = text;
+    while let Some((before, from)) = rest.split_once("{{")
+        && let Some((call, after)) = from.split_once("}}")
+        && filled.len() < LONGEST
+    {
+        filled.push_str(before);
+        filled.push_str(&evaluate(call, values, rng).unwrap_or_else(|| format!("{{{{{call}}}}}")));
+        rest = after;
+    }
+    filled + rest
+}
+
+/// Returns whether a text calls `Random`.
+pub fn is_random(text: &str) -> bool {
+    text.split("{{").skip(1).any(|call| call.trim_start().starts_with("Random"))
+}
+
+fn evaluate(call: &str, values: &Values<'_>, rng: &mut Rng) -> Option<String> {
+    const SECOND: u64 = 1_000_000_000;
+    let now = values.now;
+    let words: Vec<&str> = call.trim().trim_start_matches('.').split_whitespace().collect();
+    Some(match words[..] {
+        ["Count" | "Cnt"] => values.count.to_owned(),
+        ["ID" | "UUID"] => nuid(rng) + values.id_suffix,
+        ["Unix"] => (now.unix_ns() / 1_000_000_000).to_string(),
+        ["UnixNano"] => now.unix_ns().to_string(),
+        ["TimeStamp"] => rfc3339(Time(now.nanos() / SECOND * SECOND)),
+        // Go's "kitchen" format.
+        ["Time"] => utc(now).strftime("%-I:%M%p").to_string(),
+        ["Request"] => values.request?.to_owned(),
+        ["Random", one, other] => {
+            let (one, other) =
+                (u64::from(one.parse::<u32>().ok()?), u64::from(other.parse::<u32>().ok()?));
+            let length = one.min(other) + rng.below(one.abs_diff(other) + 1);
+            rng.base62(usize::try_from(length).unwrap_or(LONGEST).min(LONGEST))
+        }
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn functions_are_filled_in_and_other_texts_stay() {
+        let values = Values { count: "7", now: Time(1_500_000_000), ..Values::default() };
+        let text =
+            "{{ .Cnt }} {{Unix}} {{.TimeStamp}} {{Time}} {{x}} {{Request}} {{Random a 1}} {{ }";
+        assert_eq!(
+            fill(text, &values, &mut Rng::new(1)),
+            "7 1767603601 2026-01-05T09:00:01Z 9:00AM {{x}} {{Request}} {{Random a 1}} {{ }"
+        );
+        let ids = fill("{{ID}} {{ID}}", &values, &mut Rng::new(1));
+        let (a, b) = ids.split_once(' ').unwrap();
+        assert!(a.len() == 22 && b.len() == 22 && a != b);
+    }
+
+    #[test]
+    fn a_random_text_has_any_length_between_both_ends_but_is_bounded() {
+        let mut rng = Rng::new(1);
+        let mut length = |text: &str| fill(text, &Values::default(), &mut rng).len();
+        let lengths: BTreeSet<usize> = (0..40).map(|_| length("{{ Random 5 3 }}")).collect();
+        assert_eq!(lengths, BTreeSet::from([3, 4, 5]));
+        assert!(length(&"{{Random 4000000000 4000000000}}".repeat(9)) < 2 * LONGEST);
+    }
+}
