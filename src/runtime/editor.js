@@ -79,7 +79,8 @@ const markedLines = StateField.define({
   update: (marked, { effects, docChanged }) =>
     effects.find((effect) => effect.is(showMarks))?.value ?? (docChanged ? [] : marked),
   provide: (field) => {
-    const ranges = (value) => (marked) => RangeSet.of(marked.map(({ from, kind }) => value(kind).range(from)));
+    const ranges = (value) => (marked) =>
+      RangeSet.of(marked.map(({ from, kind }) => value(kind).range(from)));
     return [
       EditorView.decorations.from(field, ranges((kind) => Decoration.line({ class: kind }))),
       gutterLineClass.from(field, ranges((kind) => new LineClass(kind))),
@@ -150,8 +151,11 @@ export function createEditor(host, label, hint, onChange, onRun) {
   return {
     /** Shows code. Undo leads back to the code before it, unless that was another `file`. */
     show(file, code, language) {
-      if (file !== shown.file) view.setState(stateOf(code, language));
-      else if (language !== shown.language) view.dispatch({ effects: syntax.reconfigure(LANGUAGES[language]()) });
+      if (file !== shown.file) {
+        view.setState(stateOf(code, language));
+      } else if (language !== shown.language) {
+        view.dispatch({ effects: syntax.reconfigure(LANGUAGES[language]()) });
+      }
       shown = { file, language };
       if (view.state.doc.eq(view.state.toText(code))) return;
       view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: code }, userEvent: "page" });

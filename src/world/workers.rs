@@ -85,6 +85,8 @@ pub enum Awaited {
 struct Worker {
     id: WorkerId,
     language: Language,
+    /// True once it has said that its language has loaded.
+    is_ready: bool,
     /// The lineage of each request that it got.
     sent: Vec<u64>,
     replies: Vec<Arc<Reply>>,
@@ -198,11 +200,18 @@ impl Workers {
             self.workers.get(&(Side::Played, process)).filter(|worker| worker.taking.is_some())?;
         let awaited = match (worker.replies.len(), program.turns().count()) {
             (done, all) if done >= all => return None,
-            (0, _) => Awaited::Start,
+            (0, _) if !worker.is_ready => Awaited::Start,
             (done, all) if done + 1 < all => Awaited::Rerun(done, all),
             _ => Awaited::Turn,
         };
         Some((process, awaited))
+    }
+
+    /// Notes that a worker has loaded: from now on, a missing reply means that its program computes.
+    pub fn ready(&mut self, id: WorkerId) {
+        if let Some(worker) = self.workers.values_mut().find(|worker| worker.id == id) {
+            worker.is_ready = true;
+        }
     }
 
     /// Takes the reply of a worker. One that was not asked for is ignored.
@@ -244,7 +253,8 @@ impl Workers {
         let id = WorkerId(self.spawned);
         self.spawned += 1;
         let (sent, replies) = (Vec::new(), Vec::new());
-        let worker = Worker { id, language, sent, replies, taking: None, failure: None };
+        let worker =
+            Worker { id, language, is_ready: false, sent, replies, taking: None, failure: None };
         self.workers.insert(key, worker);
         self.commands.push(WorkerCommand::Spawn { worker: id, language });
     }

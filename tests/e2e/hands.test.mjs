@@ -80,7 +80,7 @@ async function suggested(page, label, value) {
 /** Returns what the console has printed, and gives its room back to the stage. */
 async function said(page) {
   const entries = await (await openTab(page, "Console")).locator(".console__entry").allInnerTexts();
-  await page.getByRole("button", { name: "Close the drawer" }).click();
+  await page.getByRole("tab", { name: "Console" }).click();
   return entries.join("\n");
 }
 

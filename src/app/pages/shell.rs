@@ -74,7 +74,10 @@ pub(crate) fn Shell() -> impl IntoView {
     let open = saved.map_or(OpenPanels { tab, height: None }, |saved| saved.panels);
     let panels = Panels::new(open, player.drawer_tab, options.panels.as_deref());
     provide_context(panels);
-    provide_context(Drafts::new(player));
+    let drafts = Drafts::new(player);
+    // A reader who comes with code can paste it at once.
+    drafts.wants_focus.set(tab == Some(DrawerTab::Program) && !is_framed() && !is_revisit());
+    provide_context(drafts);
     if let Some(store) = sessions {
         autosave::session(player, panels, store);
     }

@@ -26,6 +26,12 @@ impl Player {
         self.playback.take_worker_commands()
     }
 
+    /// Notes that a worker has loaded its language, and begins its first turn.
+    pub fn worker_ready(&mut self, worker: WorkerId) {
+        self.playback.workers_mut().ready(worker);
+        self.silent_ms = 0.0;
+    }
+
     /// Takes the reply of a worker, and at once goes on with what has waited for it.
     pub fn worker_replied(&mut self, worker: WorkerId, json: &str) {
         self.playback.workers_mut().replied(worker, json);

@@ -2,9 +2,10 @@
 
 mod output;
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use std::sync::Arc;
 
 use crate::client::program::Language;
 use crate::view::Entity;
@@ -156,10 +157,9 @@ fn Controls() -> impl IntoView {
     });
     let region = Memo::new(move |_| drafts.draft.read().region.clone());
     let is_empty = Memo::new(move |_| drafts.draft.read().code.trim().is_empty());
-    let can_stop = Memo::new(move |_| match &*drafts.program.read() {
-        Some(program) => program.state.is_alive() && program.state != ProgramState::Dormant,
-        // The picture stands still until a new program has taken its first turns.
-        None => *drafts.name.read() != NEW && player.model.read().playback.busy.is_some(),
+    let can_stop = Memo::new(move |_| {
+        let state = drafts.program.read().as_ref().map(|program| program.state);
+        state.is_some_and(|state| state.is_alive() && state != ProgramState::Dormant)
     });
     view! {
         <div class="program__bar">

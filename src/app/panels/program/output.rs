@@ -30,9 +30,7 @@ pub(super) fn StateLine(
                 format!("Run starts a new program, beside {}.", *name)
             }
             (None, Some(program)) => state(program),
-            (None, None) if *name == NEW || player.model.read().playback.busy.is_some() => {
-                String::new()
-            }
+            (None, None) if *name == NEW => String::new(),
             (None, None) => format!("{} has not started at this moment.", *name),
         }
     });

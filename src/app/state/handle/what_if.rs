@@ -74,6 +74,7 @@ impl PlayerHandle {
             }
             self.command_workers();
             self.refresh_what_if();
+            self.command_workers();
         }
         self.state.update_value(|state| state.working = false);
         self.refresh();

@@ -63,7 +63,10 @@ impl Workers {
     fn hear(&mut self, id: WorkerId, event: WorkerEvent, player: &mut Player) {
         match event {
             WorkerEvent::Progress(share) => _ = self.starting.insert(id, share),
-            WorkerEvent::Ready => _ = self.starting.remove(&id),
+            WorkerEvent::Ready => {
+                self.starting.remove(&id);
+                player.worker_ready(id);
+            }
             WorkerEvent::Reply(json) => player.worker_replied(id, &json),
             WorkerEvent::Error(why) => player.worker_failed(id, &why),
         }
@@ -91,12 +94,12 @@ impl PlayerHandle {
     }
 
     fn hear(self, id: WorkerId, event: WorkerEvent) {
-        let is_animated = self.state.try_update_value(|state| {
+        let is_redrawn_soon = self.state.try_update_value(|state| {
             state.workers.hear(id, event, &mut state.player);
-            state.looping
+            state.looping || state.working
         });
         // Many turns fit between two pictures.
-        match is_animated {
+        match is_redrawn_soon {
             Some(true) => self.command_workers(),
             Some(false) => self.refresh(),
             None => {}
