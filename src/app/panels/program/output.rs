@@ -29,7 +29,7 @@ pub(super) fn StateLine(
             (None, Some(program)) if !draft.suits(program) => {
                 format!("Run starts a new program, beside {}.", *name)
             }
-            (None, Some(program)) => state(program),
+            (None, Some(program)) => state(program, player.model.read().playback.playing),
             (None, None) if *name == NEW => String::new(),
             (None, None) => format!("{} has not started at this moment.", *name),
         }
@@ -57,10 +57,11 @@ pub(super) fn StateLine(
     .into_any()
 }
 
-fn state(program: &ProgramView) -> String {
+fn state(program: &ProgramView, is_playing: bool) -> String {
     let state = match program.state {
         ProgramState::Dormant => "waits for you. Read its code, then press Run.",
-        ProgramState::Running => "is running.",
+        ProgramState::Running if is_playing => "is running.",
+        ProgramState::Running => "is running, but time stands still. Press Play to go on.",
         ProgramState::Stopping => "is interrupted. Press Stop again to end it.",
         ProgramState::Finished => "has finished. The next code that you run can use its variables.",
         ProgramState::Failed => "has failed. The next code that you run can use its variables.",
