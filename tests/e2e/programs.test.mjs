@@ -72,14 +72,14 @@ test("a sample runs in both languages, and nothing is loaded for programs before
   const { page, problems, host } = await open(t, "scene-one-order.html");
   const calls = page.getByTestId("calls");
   await select(page, '.tape [aria-label^="stream ORDERS,"]', "ORDERS");
-  await calls.getByLabel("Call").selectOption({ index: 2 });
   assert.doesNotMatch(JSON.stringify(host.served), /programs\//);
 
-  for (const [stored, language, name] of [[1, "JavaScript", "js-1"], [2, "Python", "python-1"]]) {
+  for (const [language, name] of [["JavaScript", "js-1"], ["Python", "python-1"]]) {
     await calls.getByLabel("Language").selectOption(language);
+    await calls.getByLabel("Call").selectOption({ index: 1 });
     await button(calls, "Run").click();
     await ends(page, `${name} has finished`);
-    assert.equal(await page.locator(".cell.live").count(), stored);
+    assert.match(await printed(page).textContent(), /us-east\.\n0\b/);
   }
   assert.match(JSON.stringify(host.served), /programs\/editor\.js/);
   await page.getByLabel("Program to show").selectOption("js-1");
@@ -130,7 +130,7 @@ test("output follows the timeline, and a run is the same again, after stepping b
     await hopBack(page);
   }
   assert.match(await printed(page).textContent(), /one\n/);
-  assert.equal(await state(page).innerText(), "js-1 is running.");
+  assert.match(await state(page).innerText(), /js-1 is running/);
   await toEnd(page);
   assert.equal((await status(page)).checksum, checksum);
   assert.equal((await run()).checksum, checksum);

@@ -158,7 +158,7 @@ journey("the tab Embed gives the HTML of what its preview shows", "?scene=work-q
   await preview(page).locator("#start").waitFor();
   await dialog.getByLabel("Show").selectOption({ label: "A worker dies before its ack" });
   await dialog.getByLabel("Theme").selectOption("Dark");
-  for (const name of ["Results", "Sequence", "Console"]) {
+  for (const name of ["Results", "Sequence", "Console", "Program"]) {
     await dialog.getByRole("checkbox", { name }).uncheck();
   }
   await dialog.getByRole("combobox", { name: /^As/ }).selectOption("element");

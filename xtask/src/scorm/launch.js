@@ -131,4 +131,4 @@ addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 if (!["completed", "passed", "failed"].includes(read("cmi.core.lesson_status"))) {
   save({ "cmi.core.lesson_status": "incomplete", "cmi.core.exit": "suspend" });
 }
-frame.src = `${frame.dataset.page}?embed=1`;
+frame.src = `${frame.dataset.page}?${frame.dataset.options}`;

@@ -18,6 +18,8 @@ use crate::util::root;
 
 /// The site's page for a lesson that has none of its own.
 const EMBED_PAGE: &str = "embed.html";
+/// The option that leaves out the tab *Program*, and with it the *Run* of samples.
+const PANELS_WITHOUT_PROGRAM: &str = "&panels=results,sequence,wire,console,legend";
 
 /// The contents of files, by their path in the package.
 type Files = BTreeMap<String, Vec<u8>>;
@@ -77,10 +79,13 @@ impl Sco {
 
     fn launch_page(&self) -> String {
         let markdown = self.markdown.as_deref().map(escape).unwrap_or_default();
+        let has_runtimes = self.files.keys().any(|path| path.starts_with("site/programs/"));
+        let panels = if has_runtimes { "" } else { PANELS_WITHOUT_PROGRAM };
         format!(
             include_str!("launch.html"),
             title = escape(&self.title),
             page = escape(&self.page),
+            options = escape(&format!("embed=1{panels}")),
             markdown = markdown,
         )
     }
@@ -252,6 +257,7 @@ mod tests {
         let runtimes: Vec<_> =
             files.keys().filter_map(|path| path.strip_prefix("site/programs/")).collect();
         assert_eq!(runtimes, ["python/worker.js", "sandbox.js"]);
+        assert!(!text(&files, "launch-1.html").contains("panels="));
     }
 
     #[test]
