@@ -52,7 +52,7 @@ pub fn for_text(lesson: &Lesson) -> Vec<Advice> {
 pub fn for_misses(lesson: &Lesson) -> Vec<Advice> {
     let items = lesson.steps.iter().flat_map(|step| &step.items);
     let bare =
-        items.filter(|item| matches!(&item.part, Part::Goal(goal) if goal.misses.is_empty()));
+        items.filter(|item| matches!(&item.part, Part::Goal(goal) if goal.misses.is_empty() && goal.exercise.is_none()));
     let what = "this task explains no mistake; add miss: with the reason for the likeliest one";
     bare.map(|item| (item.line, what.to_owned())).collect()
 }

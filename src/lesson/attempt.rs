@@ -43,13 +43,14 @@ pub enum Attempt {
     Missed(Option<MissReason>),
 }
 
-/// Returns the tasks of a lesson that was played to its end, in order.
+/// Returns the tasks of a lesson that was played to its end, in order, without its exercises.
 pub fn tasks(author: &Playthrough) -> Vec<OpenTask<'_>> {
     let mut all = Vec::new();
     for (n, (step, entry)) in author.log_by_step().enumerate() {
         let LessonEvent::Passed(item) = entry.event else { continue };
         let Some(item) = author.lesson().item((step, item)) else { continue };
         if let Part::Goal(goal) = &item.part
+            && goal.exercise.is_none()
             && let Some(before) = author.log()[..n].last()
         {
             let mut play = author.clone();

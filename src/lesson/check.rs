@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::kernel::{Span, Time};
-use crate::world::{History, TopologyError, World};
+use crate::world::{History, Input, TopologyError, World};
 
 use super::autoplay::Autoplay;
 use super::budget::Budget;
 use super::model::{Lesson, Part};
-use super::play::{LessonEvent, LogEntry, Playthrough, PollResult, WaitReason};
+use super::play::{ExerciseRun, LessonEvent, LogEntry, Playthrough, PollResult, WaitReason};
 use super::prose::{self, Block, StyledText, Target};
 
 /// The time for which an idle learner is simulated; no goal may be reached in it.
@@ -109,6 +109,8 @@ pub(super) struct Checker {
     waited: BTreeSet<(usize, usize)>,
     /// The learner who does nothing in the latest goal, while that is being played.
     idle: Option<IdleLearner>,
+    /// The same for an exercise.
+    idle_program: Option<IdleProgram>,
 }
 
 impl Checker {
@@ -122,6 +124,7 @@ impl Checker {
             failures: Vec::new(),
             waited: BTreeSet::new(),
             idle: None,
+            idle_program: None,
         }
     }
 
@@ -152,6 +155,13 @@ impl Checker {
             }
             return Ok(true);
         }
+        if let Some(idle) = &mut self.idle_program {
+            if !idle.advance(&mut self.budget)? {
+                self.failures.extend(idle.failure());
+                self.idle_program = None;
+            }
+            return Ok(true);
+        }
         if self.autoplay.is_over() {
             return Ok(false);
         }
@@ -164,7 +174,11 @@ impl Checker {
         self.digests.resize(play.log().len(), world.digest());
         if let PollResult::Wait(WaitReason::Goal(item)) = next {
             self.waited.insert((play.step(), item));
-            self.idle = (!play.is_solving_goal()).then(|| IdleLearner::new(play, world));
+            match IdleProgram::new(play, world) {
+                None => self.idle = (!play.is_solving_goal()).then(|| IdleLearner::new(play, world)),
+                Some(Ok(idle)) => self.idle_program = Some(idle),
+                Some(Err(why)) => self.failures.push((line(play), why)),
+            }
         }
         let ends = matches!(next, PollResult::Wait(WaitReason::End | WaitReason::Stuck));
         if !self.budget.answer(&mut self.autoplay, next)? && !ends {
@@ -235,6 +249,53 @@ impl IdleLearner {
         let is_over = self.world.next_at().is_none_or(|next| next > self.end)
             || !budget.step(&mut self.world)?;
         Ok(is_over.then_some(false))
+    }
+}
+
+/// The test of a program without code. It needs no runtime, and must fail.
+#[derive(Debug)]
+struct IdleProgram {
+    run: ExerciseRun,
+    world: World,
+    /// The line of the exercise.
+    line: u32,
+}
+
+impl IdleProgram {
+    /// Begins the test of the open exercise, if there is one. Fails if its app cannot be added.
+    fn new(play: &Playthrough, world: &World) -> Option<Result<Self, String>> {
+        let add = Input::AddClient(play.exercise()?.client(world));
+        if let Err(why) = world.check(&add) {
+            return Some(Err(why.to_string()));
+        }
+        let run = ExerciseRun::new(play, world)?;
+        let mut world = world.clone();
+        world.try_apply_input(&add).ok()?;
+        Some(Ok(Self { run, world, line: line(play) }))
+    }
+
+    /// Lets one step happen. Returns false once the test is over.
+    fn advance(&mut self, budget: &mut Budget) -> Result<bool, String> {
+        budget.admit_poll(self.run.play(), &self.world)?;
+        let inputs = self.run.poll(&self.world);
+        let Some(wake) = self.run.wakes_at() else { return Ok(false) };
+        for input in &inputs {
+            budget.apply(&mut self.world, input)?;
+        }
+        if inputs.is_empty() {
+            match self.world.next_at() {
+                Some(next) if next <= wake => _ = budget.step(&mut self.world)?,
+                _ => self.world.idle_until(wake),
+            }
+        }
+        Ok(true)
+    }
+
+    /// Returns what is wrong with the test.
+    fn failure(&self) -> Option<(u32, String)> {
+        let passes = self.run.judgement().is_some_and(|judgement| judgement.has_passed);
+        let lazy = passes.then_some((self.line, "a program that does nothing passes this test"));
+        self.run.refusal().or(lazy).map(|(line, what)| (line, what.to_owned()))
     }
 }
 

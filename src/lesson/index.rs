@@ -23,8 +23,8 @@ const SUBJECTS: [(&str, &str); 4] = [
     ("mirror", "Mirrors and sources"),
 ];
 
-/// The last subject, which no kind of tape tells, with the place of its first lesson.
-const OPERATIONS: (u32, &str) = (21, "Running it in production");
+/// The last subjects, which no kind of tape tells, each with the place of its first lesson.
+const LATER: [(u32, &str); 2] = [(21, "Running it in production"), (24, "Repair the code")];
 
 /// A lesson in the list, as described by the front matter of its file.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -60,16 +60,19 @@ impl Entry {
 /// Groups the lessons by their subjects, and returns each subject's name with its lessons.
 pub fn by_subject(entries: &[Entry]) -> Vec<(&'static str, Vec<&Entry>)> {
     let mut groups = SUBJECTS.map(|(_, name)| (name, Vec::new()));
-    let (operations, others): (Vec<_>, Vec<_>) =
-        entries.iter().partition(|entry| entry.order >= OPERATIONS.0);
+    let mut later = LATER.map(|(_, name)| (name, Vec::new()));
     let mut reached = 0;
-    for entry in others {
+    for entry in entries {
+        if let Some(subject) = LATER.iter().rposition(|(first, _)| entry.order >= *first) {
+            later[subject].1.push(entry);
+            continue;
+        }
         let has = |kind: &str| entry.tapes.iter().any(|tape| tape.starts_with(kind));
         // The order of the course counts: a lesson after one on mirrors is in the same group.
         reached = reached.max(SUBJECTS.iter().rposition(|(kind, _)| has(kind)).unwrap_or(0));
         groups[reached].1.push(entry);
     }
-    let all = groups.into_iter().chain([(OPERATIONS.1, operations)]);
+    let all = groups.into_iter().chain(later);
     all.filter(|(_, entries)| !entries.is_empty()).collect()
 }
 

@@ -4,6 +4,7 @@
 //! * [`Lesson::parse`]: from the file to data ([`model`], [`prose`], [`condition`]).
 //! * [`Playthrough`]: a lesson being played. Like a console session, it sends nothing by itself: the caller asks it
 //!   for inputs after every step, so that page and tests play alike.
+//! * [`ExerciseRun`]: the test of a program that a learner has repaired.
 //! * [`Autoplay`]: a lesson that plays itself.
 //! * [`check`]: plays a lesson without a page and reports what differs from the author's text;
 //!   [`advice`]: warnings for authors, with [`guessing`] for their questions.
@@ -45,6 +46,6 @@ pub use compare::first_difference;
 pub use error::LessonError;
 pub use model::{Item, Lesson, Part, Step};
 pub use play::{
-    ItemState, LessonEvent, LogEntry, MissReason, Playthrough, PollResult, PredictionState,
+    ExerciseRun, ItemState, Judgement, LessonEvent, LogEntry, MissReason, Playthrough, PollResult, PredictionState,
     WaitReason,
 };

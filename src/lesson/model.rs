@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::client::program::Language;
 use crate::console::Change;
 use crate::kernel::Span;
 use crate::samples::Snippet;
@@ -81,6 +82,13 @@ pub enum Part {
     Code(Vec<Snippet>),
 }
 
+impl Part {
+    /// Returns its exercise, if it is a `program` block.
+    pub fn exercise(&self) -> Option<&Exercise> {
+        if let Self::Goal(goal) = self { goal.exercise.as_deref() } else { None }
+    }
+}
+
 /// Conditions for which a lesson waits.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Until {
@@ -144,6 +152,50 @@ pub struct Goal {
     pub within: Span,
     /// The likely ways to miss it, the most specific first.
     pub misses: Vec<Miss>,
+    /// The code to repair, if that is the task. Then it has no conditions, actions or misses, ends its step,
+    /// and leaves the lesson's world as it is.
+    pub exercise: Option<Box<Exercise>>,
+}
+
+/// Code that the learner repairs, and its test.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Exercise {
+    /// The language of the code.
+    pub language: Language,
+    /// The name of the app as which it runs.
+    pub app: String,
+    /// The cluster of that app; none for the first.
+    pub cluster: Option<String>,
+    /// The code that the learner gets.
+    pub start: String,
+    /// Code that passes the test.
+    pub solution: String,
+    /// The actions that are carried out while the program runs.
+    pub script: Vec<LessonAction>,
+    /// The virtual time after which the world is judged.
+    pub lasts: Span,
+    /// The criteria, at least one; all must be met.
+    pub criteria: Vec<Criterion>,
+    /// The sentence for a program that passes.
+    pub pass: Vec<Phrase>,
+}
+
+/// A condition that must hold at the end of a test.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Criterion {
+    /// The condition; it counts from the beginning of the test.
+    pub when: Condition,
+    /// The sentence for a program that fails it; empty if the author gives none.
+    pub otherwise: Vec<Phrase>,
+}
+
+/// A piece of a sentence about the result of a test.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Phrase {
+    /// The author's words.
+    Words(StyledText),
+    /// The engine's answer to a query.
+    Value(Query),
 }
 
 /// A way to miss a goal, with the reason that the learner is given.

@@ -45,13 +45,14 @@ impl Part {
         if let Self::Goal(goal) = self { &goal.misses } else { &[] }
     }
 
-    /// Returns its actions, with those of a goal and of its misses.
+    /// Returns its actions, with those of a goal, of its test and of its misses.
     pub(super) fn actions(&self) -> impl Iterator<Item = &LessonAction> {
         let own = match self {
             Self::Do(actions) | Self::Goal(Goal { actions, .. }) => actions.as_slice(),
             _ => &[],
         };
-        own.iter().chain(self.misses().iter().flat_map(|miss| &miss.example))
+        let script = self.exercise().into_iter().flat_map(|exercise| &exercise.script);
+        own.iter().chain(script).chain(self.misses().iter().flat_map(|miss| &miss.example))
     }
 
     /// Returns the conditions that are evaluated while it is under way: its own, and those in its actions.
@@ -62,9 +63,11 @@ impl Part {
         }))
     }
 
-    /// Returns these, and the conditions of its misses.
+    /// Returns these, and the conditions of its misses and of its test.
     pub(super) fn all_conditions(&self) -> impl Iterator<Item = &Condition> {
-        self.awaited().chain(self.misses().iter().flat_map(|miss| &miss.when))
+        let criteria = self.exercise().into_iter().flat_map(|exercise| &exercise.criteria);
+        let misses = self.misses().iter().flat_map(|miss| &miss.when);
+        self.awaited().chain(misses).chain(criteria.map(|criterion| &criterion.when))
     }
 }
 

@@ -160,7 +160,10 @@ fn part(part: &Part) -> Markup {
                 p { strong { "Question: " } (words(&ask.question)) }
                 ul { @for choice in &ask.choices { li { (words(&choice.label)) } } }
             },
-            Part::Goal(goal) => p { strong { "Your turn: " } (words(&goal.task)) },
+            Part::Goal(goal) => {
+                p { strong { "Your turn: " } (words(&goal.task)) }
+                @if let Some(exercise) = &goal.exercise { figure { pre { (exercise.start) } } }
+            },
             Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) => {},
         }
     }

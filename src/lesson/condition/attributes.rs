@@ -247,6 +247,7 @@ pub const ATTRIBUTES: &[Attribute] = &[
         "whether its last change was an update or a create: it named the revision that it replaces",
     ),
     count(SelectorKind::Key, "history", "how many of its changes the bucket keeps"),
+    count(SelectorKind::Key, "puts", "how many of those changes did not name a revision"),
     count(SelectorKind::Store, "objects", "how many objects it lists"),
     count(SelectorKind::Store, "orphans", "how many chunks it holds that belong to no object"),
     flag(SelectorKind::Object, "exists", "whether the object exists and is not deleted"),

@@ -26,10 +26,12 @@ pub(super) fn key(world: &World, at: (&str, &str, &str), attribute: &str) -> Val
         ("history", _) => {
             Value::Number(store.map_or(0, |store: &MessageStore| store.count_of(&subject)))
         }
-        ("updated", last) => {
-            let headers = last.and_then(|last| last.headers.as_ref());
-            Value::Flag(headers.is_some_and(|all| all.get(LAST_SUBJECT_SEQUENCE).is_some()))
+        ("puts", _) => {
+            let all = store.into_iter().flat_map(MessageStore::iter);
+            let puts = all.filter(|change| *change.subject == *subject && !is_update(change));
+            Value::Number(puts.count() as u64)
         }
+        ("updated", last) => Value::Flag(last.is_some_and(|last| is_update(last))),
         ("revision", Some(last)) => Value::Number(last.seq),
         ("operation", Some(last)) => Value::Text(operation(last).to_owned()),
         ("value", Some(last)) if operation(last) == "put" => {
@@ -37,6 +39,11 @@ pub(super) fn key(world: &World, at: (&str, &str, &str), attribute: &str) -> Val
         }
         _ => Value::None,
     }
+}
+
+/// Returns whether a change of a key names the revision that it replaces.
+fn is_update(change: &StoredMessage) -> bool {
+    change.headers.as_ref().is_some_and(|all| all.get(LAST_SUBJECT_SEQUENCE).is_some())
 }
 
 /// Returns the operation of a bucket's message: `put` for a value, else the kind of marker.

@@ -74,6 +74,9 @@ impl Query {
                 let word = if *kind == "committed" { extent.lookup() / 8 } else { 1 };
                 extent.events * (1 + words * word)
             }
+            Self::Of(_, property) if property.attribute.name == "puts" => {
+                extent.lookup() + extent.messages
+            }
             Self::Of(Selector::Message(..) | Selector::Key(..), _) => {
                 let payload = (extent.bytes / extent.things(self)).min(MAX_PAYLOAD);
                 extent.lookup() + payload / BYTES_PER_UNIT

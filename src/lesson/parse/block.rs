@@ -8,10 +8,10 @@ use crate::lesson::model::{Panel, Show};
 use crate::lesson::prose;
 use crate::nats::time::parse_duration;
 
-use super::{Line, action, snippet};
+use super::{Line, action, exercise, snippet};
 
 const BLOCKS: &[&str] =
-    &["run", "app", "set", "fault", "until", "check", "ask", "goal", "code", "show"];
+    &["run", "app", "set", "fault", "until", "check", "ask", "goal", "program", "code", "show"];
 
 /// Returns the lines without blank ones, comments and outer spaces.
 fn significant_lines<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {
@@ -50,6 +50,9 @@ pub(super) fn show(number: u32, lines: &[Line<'_>], show: &mut Show) -> ParseRes
 /// Parses a block: the words after its fence, the number of that line, and the lines inside.
 pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let (kind, rest) = info.split_once(' ').unwrap_or((info, ""));
+    if kind == "program" {
+        return exercise::read(rest.trim(), number, lines);
+    }
     let lines = significant_lines(lines);
     if !BLOCKS.contains(&kind) {
         return Err((number, unknown("block", kind, BLOCKS.iter().copied())));
@@ -223,7 +226,7 @@ fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
         ));
     }
     let task = prose::parse_inline(&task, number)?;
-    Ok(Part::Goal(Goal { task, when, hint, actions, within, misses }))
+    Ok(Part::Goal(Goal { task, when, hint, actions, within, misses, exercise: None }))
 }
 
 /// Returns the reason on the first line of a miss, and whether it is a dead end.

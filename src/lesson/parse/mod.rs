@@ -3,6 +3,7 @@
 pub(super) mod action;
 pub(super) mod app;
 mod block;
+mod exercise;
 mod front_matter;
 mod snippet;
 mod steps;

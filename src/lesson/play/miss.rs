@@ -31,7 +31,7 @@ impl Playthrough {
     pub fn miss(&self, world: &World) -> Option<MissReason> {
         let goal = self.goal().filter(|_| self.is_at_end() && !self.is_solving_goal())?;
         let task = self.context(world);
-        if world.position() < task.before.position() {
+        if goal.exercise.is_some() || world.position() < task.before.position() {
             return None;
         }
         // The learner may have gone back to a moment before their last action.

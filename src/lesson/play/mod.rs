@@ -9,6 +9,7 @@
 //! the caller keeps that on a separate branch.
 
 mod actions;
+mod exercise;
 mod miss;
 mod reader;
 
@@ -23,6 +24,7 @@ use super::condition::{Condition, Context, Value, ViewedItem};
 use super::model::{Lesson, Part, Prediction};
 
 use actions::ActionQueue;
+pub use exercise::{ExerciseRun, Judgement};
 pub use miss::MissReason;
 pub use reader::{ItemState, PredictionState};
 
@@ -257,7 +259,7 @@ impl Playthrough {
             Part::Goal(goal) => {
                 let waiting = WaitReason::Goal(at.1);
                 if !self.are_actions_done(at) {
-                    if !self.all_hold(world, &goal.when) {
+                    if goal.exercise.is_some() || !self.all_hold(world, &goal.when) {
                         return Some(waiting);
                     }
                     self.pass(world, at);
@@ -388,7 +390,8 @@ impl Playthrough {
         self.record(world, LessonEvent::Passed(item));
         let lesson = Arc::clone(&self.lesson);
         let Some(items) = lesson.steps.get(step).map(|step| &step.items) else { return };
-        let is_goal = items.get(item).is_some_and(|item| matches!(item.part, Part::Goal(_)));
+        let has_effects = |part: &Part| matches!(part, Part::Goal(goal) if goal.exercise.is_none());
+        let is_goal = items.get(item).is_some_and(|item| has_effects(&item.part));
         self.spreads_until = is_goal.then(|| world.now() + SPREAD);
         for (n, asked) in items.iter().enumerate().take(item + 1) {
             if let Part::Ask(ask) = &asked.part
@@ -444,6 +447,7 @@ fn settles_at<'a>(items: impl Iterator<Item = &'a Part>, ask: usize) -> usize {
     let mut last = ask;
     for (n, part) in items.enumerate().skip(ask + 1) {
         match part {
+            _ if part.exercise().is_some() => break,
             Part::Do(_) | Part::Until(_) | Part::Goal(_) => last = n,
             Part::Ask(_) => break,
             Part::Prose(_) | Part::Check(_) | Part::Code(_) if last > ask => break,

@@ -5,13 +5,13 @@ mod actions;
 use super::base::entity::Entity;
 use crate::lesson::model::{Goal, Panel};
 use crate::lesson::prose::{Block, EntityKind, StyledText, Target};
-use crate::lesson::{ItemState, Part, Playthrough, WaitReason};
+use crate::lesson::{ItemState, Judgement, Part, Playthrough, WaitReason};
 use crate::samples;
 use crate::world::World;
 
 use super::model::lesson::{
-    AskView, ChoiceView, GoalView, LessonItem, LessonView, MissView, NextStep, Panels, StepDot,
-    Verdict, WordsView,
+    AskView, ChoiceView, ExerciseView, GoalView, LessonItem, LessonView, MissView, NextStep, Panels, StepDot,
+    TestState, Verdict, WordsView,
 };
 use actions::describe;
 
@@ -24,6 +24,13 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
         title: step.title.clone(),
         entered: n <= furthest,
         over: n < furthest || (n == furthest && play.waiting() == Some(WaitReason::End)),
+    });
+    let exercise = play.exercise().map(|exercise| ExerciseView {
+        program: exercise.app.clone(),
+        language: exercise.language,
+        region: exercise.client(world).cluster,
+        start: exercise.start.clone(),
+        solution: exercise.solution.clone(),
     });
     let mut view = LessonView {
         order: lesson.order,
@@ -43,7 +50,9 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
         changed_world: None,
         has_tried: false,
         miss: None,
-        panels: needed(&lesson.panels(here), lesson.requested_panels(here)),
+        panels: needed(&lesson.panels(here), lesson.requested_panels(here), exercise.is_some()),
+        exercise,
+        test: TestState::None,
         line: lesson.steps.get(here).and_then(|step| step.show.line.clone()),
         has_learner_acted: false,
         trouble: Vec::new(),
@@ -72,8 +81,14 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
     view
 }
 
+/// Returns the state of a test that is over.
+pub(super) fn test_result(play: &Playthrough, world: &World, judgement: &Judgement) -> TestState {
+    let why = PanelContext { play, world }.words(&judgement.text);
+    if judgement.has_passed { TestState::Passed(why) } else { TestState::Failed(why) }
+}
+
 /// Returns the panels that a step needs; `shown` are those it asks for explicitly.
-fn needed(panels: &[Panel], shown: &[Panel]) -> Panels {
+fn needed(panels: &[Panel], shown: &[Panel], program: bool) -> Panels {
     Panels {
         console: panels.contains(&Panel::Console),
         output: shown.contains(&Panel::Console),
@@ -81,6 +96,7 @@ fn needed(panels: &[Panel], shown: &[Panel]) -> Panels {
         diagram: panels.contains(&Panel::Diagram),
         wire: panels.contains(&Panel::Wire),
         results: panels.contains(&Panel::Results),
+        program,
     }
 }
 
@@ -164,6 +180,7 @@ impl PanelContext<'_> {
             reached: *state == ItemState::Over,
             is_being_done: *state == ItemState::Current
                 && (self.play.is_solving_goal() || self.play.is_done_unrevealed(n)),
+            is_exercise: goal.exercise.is_some(),
         }
     }
 

@@ -1,5 +1,6 @@
 //! A lesson as plain data: the reader's place, the texts, predictions and tasks.
 
+use crate::client::program::Language;
 use crate::samples::Code;
 
 use crate::view::base::entity::Entity;
@@ -41,6 +42,10 @@ pub struct LessonView {
     pub has_tried: bool,
     /// The reason why that has not reached the goal, if one is known.
     pub miss: Option<MissView>,
+    /// The code to repair in this step, once its task has appeared.
+    pub exercise: Option<ExerciseView>,
+    /// The state of its test.
+    pub test: TestState,
     /// The panels that the step needs beside the stage.
     pub panels: Panels,
     /// A text in the console's output to scroll to and mark.
@@ -88,6 +93,8 @@ pub struct Panels {
     pub wire: bool,
     /// The results of the run.
     pub results: bool,
+    /// The editor for programs.
+    pub program: bool,
 }
 
 /// A step as a dot in the lesson's progress bar.
@@ -220,4 +227,35 @@ pub struct GoalView {
     pub reached: bool,
     /// True if it is being done for the learner.
     pub is_being_done: bool,
+    /// True if it is done by repairing [`LessonView::exercise`].
+    pub is_exercise: bool,
+}
+
+/// Code that the learner repairs.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ExerciseView {
+    /// The name of the program.
+    pub program: String,
+    /// The language of the code.
+    pub language: Language,
+    /// The region in which it runs.
+    pub region: String,
+    /// The code that the learner gets.
+    pub start: String,
+    /// Code that passes the test.
+    pub solution: String,
+}
+
+/// The state of the test of an exercise.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub enum TestState {
+    /// There is no test.
+    #[default]
+    None,
+    /// It runs, or is being shown.
+    Running,
+    /// The program has failed it, for this reason.
+    Failed(Vec<WordsView>),
+    /// The program has passed it.
+    Passed(Vec<WordsView>),
 }

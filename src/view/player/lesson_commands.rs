@@ -66,7 +66,11 @@ impl Player {
             return;
         }
         // Every command is about the lesson, so it needs its branch.
+        let has_passed = self.playback.lesson_mut().end_test();
         self.playback.return_to_lesson();
+        if has_passed && command != LessonCommand::Again {
+            self.playback.pass_exercise();
+        }
         if command == LessonCommand::Return {
             return;
         }
@@ -104,6 +108,15 @@ impl Player {
             LessonCommand::Again if self.playback.restart_step() => self.continue_lesson(),
             _ => {}
         }
+    }
+
+    /// Prepares the test of the step's exercise, on a new branch from the end of that step. Returns the name
+    /// and the region of its program.
+    pub(super) fn begin_test(&mut self) -> Option<(String, String)> {
+        let play = self.playback.lesson().playthrough()?;
+        let (step, app) = (play.step(), play.exercise()?.client(self.world()));
+        self.playback.begin_test(step);
+        Some((app.name, app.cluster))
     }
 
     /// Continues a lesson that waits for the engine.

@@ -241,7 +241,7 @@ impl Lookahead {
             return now > from + LESSON_LIMIT;
         }
         let goes_on = lesson.log_len() > self.log_len;
-        if (self.until == Until::LessonWaits || goes_on) && lesson.is_on_branch(timeline) {
+        if (self.until == Until::LessonWaits || goes_on) && playback.is_told_by_lesson() {
             return true;
         }
         if timeline.inputs().len().saturating_sub(self.inputs) >= MOST_TURNS {

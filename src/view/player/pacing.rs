@@ -17,6 +17,8 @@ pub const LONGEST_WAIT_MS: f64 = 6_000.0;
 const TICK_MS: f64 = 16.0;
 /// The reading speed in words per minute.
 const WORDS_A_MINUTE: f64 = 200.0;
+/// The time to repair a program, in milliseconds.
+const REPAIR_MS: f64 = 120_000.0;
 /// The time to think about a question or to work on a task, in milliseconds.
 const THINKING_MS: f64 = 10_000.0;
 /// The limit of commands; a lesson that needs more is in an endless loop.
@@ -125,7 +127,7 @@ fn reading_ms(lesson: &Lesson) -> f64 {
             }
             Part::Goal(goal) => {
                 count += words(&plain(&goal.task));
-                thinking += THINKING_MS;
+                thinking += if goal.exercise.is_some() { REPAIR_MS } else { THINKING_MS };
             }
             Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) => {}
         }

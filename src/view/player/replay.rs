@@ -110,6 +110,11 @@ pub(super) fn replay_lesson(
             replay(playback, inputs.get(checked..).unwrap_or_default(), Some(position));
             return true;
         }
+        if !has_read && waiting.is_some() && play.waits_for_exercise() {
+            // It has left no inputs on the lesson's branch.
+            playback.pass_exercise();
+            continue;
+        }
         if let Some(logged) = next.filter(|_| lets_time_pass) {
             playback.replay_task_input(logged);
             continue;

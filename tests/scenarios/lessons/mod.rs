@@ -140,7 +140,9 @@ fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
     for (name, text) in lessons() {
         let lesson = read(&name, &text);
         let file = name.trim_start_matches("lessons/");
-        let count = parts(&lesson).filter(|part| matches!(part, Part::Goal(_))).count();
+        // The ways to do an exercise need Python: see tests/programs.
+        let is_task = |part: &&Part| matches!(part, Part::Goal(goal) if goal.exercise.is_none());
+        let count = parts(&lesson).filter(is_task).count();
         for number in 1..=count {
             let task = tasks.iter().find(|task| task.file == file && task.number == number);
             let task = task.unwrap_or_else(|| panic!("{name}: no ways to do task {number}"));

@@ -1,10 +1,11 @@
 //! A lesson's parts of the page: a column of text with the buttons that lead through it, and its steps in
 //! the header.
 //!
-//! Reading order: `text` (with `parts`, `inline`, `code` and `reminder`), `navigation`, `steps`,
-//! `third_party`.
+//! Reading order: `text` (with `parts`, `exercise`, `inline`, `code` and `reminder`), `navigation`,
+//! `steps`, `third_party`.
 
 mod code;
+mod exercise;
 mod inline;
 mod navigation;
 mod parts;
@@ -41,9 +42,10 @@ pub(super) fn LessonColumn(
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
     let screen = expect_context::<Screen>();
-    // In a small frame, the drawer gives its room to a question.
+    // In a small frame, the drawer gives its room to a question, and to the task of an exercise.
     let gives_way = Memo::new(move |_| {
-        screen.is_cramped() && lesson.get().is_some_and(|view| view.next == NextStep::Choose)
+        screen.is_cramped()
+            && lesson.get().is_some_and(|view| view.next == NextStep::Choose || view.panels.program)
     });
     // The tab that a step needs opens when it begins, and closes with it. The results are about all steps.
     let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
@@ -72,6 +74,7 @@ pub(super) fn LessonColumn(
 /// Returns the tab that a step needs most. An audience does not type, so it needs only the console's output.
 const fn tab_for(needed: NeededPanels, is_talk: bool) -> Option<DrawerTab> {
     match needed {
+        NeededPanels { program: true, .. } => Some(DrawerTab::Program),
         NeededPanels { output: true, .. } => Some(DrawerTab::Console),
         NeededPanels { results: true, .. } => Some(DrawerTab::Results),
         NeededPanels { diagram: true, .. } => Some(DrawerTab::Sequence),

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::view::model::lesson::{ActionText, AskView, ChoiceView, GoalView, LessonItem, Verdict};
 use crate::view::{LessonCommand, PlayerCommand};
 
+use super::exercise::exercise;
 use super::inline::{plain, words};
 use super::text::show_open_part;
 use crate::app::actions::command_link::whole_words;
@@ -25,6 +26,7 @@ pub(super) fn draw(player: PlayerHandle, item: LessonItem, is_old: bool) -> AnyV
         }.into_any(),
         LessonItem::Actions(actions) => done_by_lesson(player, actions),
         LessonItem::Ask(asked) => ask(player, asked, is_old),
+        LessonItem::Goal(set) if set.is_exercise => exercise(player, set),
         LessonItem::Goal(set) => goal(player, set),
     }
 }

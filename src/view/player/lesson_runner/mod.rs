@@ -4,6 +4,7 @@
 //! The runner keeps the lesson and the timeline in step; it knows nothing of screen time.
 
 mod difference;
+mod exercise;
 mod reference_run;
 
 use std::sync::Arc;
@@ -11,15 +12,16 @@ use std::sync::Arc;
 use crate::kernel::{BranchId, Time};
 use crate::lesson::condition::ViewedItem;
 use crate::lesson::link::LessonPosition;
-use crate::lesson::{LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason};
+use crate::lesson::{ExerciseRun, LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason};
 use crate::view::base::entity::Entity;
 use crate::view::events::step_index::Hop;
-use crate::view::lesson_panel::panel;
-use crate::view::model::lesson::LessonView;
+use crate::view::lesson_panel::{panel, test_result};
+use crate::view::model::lesson::{LessonView, NextStep, TestState};
 use crate::world::{Input, World};
 
 use super::highlights::Cursor;
 use super::timeline::Timeline;
+use exercise::Test;
 use reference_run::{ReferenceRun, Trial};
 
 pub(super) use reference_run::Divergence;
@@ -50,6 +52,8 @@ pub(crate) struct LessonRunner {
     reference: Option<Box<ReferenceRun>>,
     /// The check whether the lesson still works in the learner's world.
     trial: Option<Trial>,
+    /// The latest test of the learner's program.
+    test: Option<Test>,
 }
 
 /// Reading.
@@ -148,19 +152,24 @@ impl LessonRunner {
             Some(WaitReason::Goal(_)) => {
                 self.playthrough().is_some_and(Playthrough::is_solving_goal)
             }
-            _ => false,
+            _ => self.test_here(timeline).is_some_and(|test| test.judgement().is_none()),
         }
     }
 
-    /// Returns whether the lesson waits for the learner to read on or to predict: then its time stands
-    /// still.
+    /// Returns whether the lesson waits for the learner to read on, to predict or to repair code: then its
+    /// time stands still.
     pub(super) fn waits_for_reader(&self, timeline: &Timeline) -> bool {
-        !matches!(self.wait_reason(timeline), None | Some(WaitReason::Engine | WaitReason::Goal(_)))
+        match self.wait_reason(timeline) {
+            None | Some(WaitReason::Engine) => false,
+            Some(WaitReason::Goal(_)) => self.playthrough().is_some_and(Playthrough::waits_for_exercise),
+            Some(_) => true,
+        }
     }
 
     /// Returns the time at which to poll the lesson even if nothing happens before.
     pub(super) fn wakes_at(&self, timeline: &Timeline) -> Option<Time> {
-        self.playthrough().filter(|_| self.is_on_branch(timeline))?.wakes_at()
+        let own = || self.playthrough().filter(|_| self.is_on_branch(timeline))?.wakes_at();
+        self.test_here(timeline).map_or_else(own, ExerciseRun::wakes_at)
     }
 
     /// Returns whether a check of the lesson has failed since its log had this length.
@@ -183,7 +192,18 @@ impl LessonRunner {
     /// Returns the lesson panel.
     pub(super) fn view(&self, timeline: &Timeline) -> Option<Arc<LessonView>> {
         let active = self.active.as_ref()?;
-        let view = panel(&active.play, timeline.world(), !self.is_on_branch(timeline));
+        let is_test = self.test_here(timeline).is_some();
+        let mut view = panel(&active.play, timeline.world(), !self.is_on_branch(timeline) && !is_test);
+        match self.judgement() {
+            Some(judgement) => {
+                view.test = test_result(&active.play, timeline.world(), judgement);
+                if judgement.has_passed && view.next == NextStep::Do {
+                    view.next = NextStep::Next;
+                }
+            }
+            None if is_test => view.test = TestState::Running,
+            None => {}
+        }
         let has_tried = active.tried == Some(active.play.log().len());
         let changed_world = active.changed_world.clone();
         let has_learner_acted = active.learner_acted;
@@ -247,6 +267,7 @@ impl LessonRunner {
 
     /// Marks the visible part of the lesson as read.
     pub(super) fn reveal(&mut self, timeline: &Timeline) {
+        self.reveal_judgement(timeline);
         if let Some(active) = self.on_branch(timeline) {
             active.play.reveal();
         }
@@ -255,6 +276,7 @@ impl LessonRunner {
     /// Records that the learner is about to apply an input. Returns false if that must go on a separate
     /// branch, because no task is open. `unseen`: what follows this moment was not shown yet.
     pub(super) fn accept_input(&mut self, timeline: &Timeline, unseen: bool) -> bool {
+        self.abandon_test();
         let Some(active) = self.on_branch(timeline) else { return true };
         let accepted = active.play.allows_input_at(timeline.world().position(), unseen);
         if accepted {
@@ -291,7 +313,7 @@ impl LessonRunner {
     /// Lets the lesson see this moment. Returns the inputs to apply before it is polled again; none if it
     /// waits.
     pub(super) fn poll(&mut self, timeline: &mut Timeline) -> Option<Vec<Input>> {
-        let active = self.on_branch(timeline)?;
+        let Some(active) = self.on_branch(timeline) else { return self.poll_test(timeline) };
         let before = active.play.waiting();
         active.play.follow_history(timeline.world().position());
         if !timeline.at_head() || !active.play.is_at_end() {

@@ -65,6 +65,27 @@ impl Playback {
         self.lesson.leave(&mut self.timeline);
     }
 
+    /// Returns whether the current branch is that of a lesson, or of the test of its exercise.
+    pub(crate) fn is_told_by_lesson(&self) -> bool {
+        self.is_in_lesson() || self.lesson.test_here(&self.timeline).is_some()
+    }
+
+    /// Begins the test of a step's exercise, on a new branch from the end of that step.
+    pub(crate) fn begin_test(&mut self, step: usize) {
+        self.return_to_lesson();
+        self.go_to_step(step);
+        self.leave_lesson();
+        self.lesson.begin_test(&self.timeline);
+    }
+
+    /// Ticks off the exercise for which the lesson waits, if the reader is there.
+    pub(crate) fn pass_exercise(&mut self) {
+        if self.lesson.playthrough().is_some_and(Playthrough::waits_for_exercise) {
+            self.lesson.do_task();
+            self.poll_lesson();
+        }
+    }
+
     /// Leaves the lesson's branch before time passes: its own time stands still while it waits for the
     /// reader.
     pub(crate) fn leave_waiting_lesson(&mut self) {

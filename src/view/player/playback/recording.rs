@@ -119,7 +119,7 @@ impl Playback {
         let (busy, is_full) = (recording.busy, recording.moments.len() >= MOST_ROUTINE);
         let is_long = world.now() > recording.from.at + LONGEST;
         // A lesson or a condition may be about any of them.
-        let skips = busy && is_full && !self.is_in_lesson() && self.awaited.is_none();
+        let skips = busy && is_full && !self.is_told_by_lesson() && self.awaited.is_none();
         let names = Names::new(world);
         if !(skips && events(names, step).all(|event| is_routine(world, event)))
             && let Some(story) = caption::story(names, &step)
@@ -156,7 +156,7 @@ impl Playback {
             reason,
             root: chain.last().map_or(event, |root| root.id),
             works_until,
-            wanted: self.is_in_lesson() && self.lesson.is_about(&self.timeline, step),
+            wanted: self.is_told_by_lesson() && self.lesson.is_about(&self.timeline, step),
         }
     }
 
