@@ -9,6 +9,7 @@
 
 use std::error::Error;
 use std::io::stdin;
+use std::path::Path;
 use std::sync::Arc;
 
 use serde::Deserialize;
@@ -16,7 +17,9 @@ use serde_json::{Value, json};
 use windtunnel::client::object::Content;
 use windtunnel::client::program::{Language, Stream};
 use windtunnel::kernel::{Span, Time};
+use windtunnel::lesson::{Lesson, Step};
 use windtunnel::view::model::ProgramView;
+use windtunnel::view::model::lesson::{TestState, WordsView};
 use windtunnel::view::{Player, PlayerCommand, ProgramCommand};
 use windtunnel::world::{Input, Topology, WorkerId, World, scenes};
 
@@ -30,6 +33,8 @@ enum Command {
     New { language: Language, region: Option<String>, code: String },
     /// Runs the next fragment of a program.
     Run { program: String, code: String },
+    /// Runs code in the test of the lesson's exercise.
+    Test { language: Language, code: String },
     /// Presses Stop.
     Stop { program: String },
     /// Gives programs a file.
@@ -59,10 +64,8 @@ enum Command {
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
-    // The name of a scene, or a topology as JSON.
     let scene = std::env::args().nth(1).unwrap_or_else(|| "one-order".to_owned());
-    let topology = scenes::named(&scene).map_or_else(|| Topology::from_json(&scene), Ok)?;
-    let mut player = Player::new(World::new(topology)?);
+    let mut player = open(&scene)?;
     player.show_wire(false);
     for line in stdin().lines() {
         let command: Command = serde_json::from_str(&line?)?;
@@ -95,6 +98,18 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
+/// Opens a scene by its name, a topology in JSON, or the file of a lesson at its first exercise.
+fn open(what: &str) -> Result<Player, Box<dyn Error>> {
+    if Path::new(what).extension().is_none_or(|ending| ending != "md") {
+        let topology = scenes::named(what).map_or_else(|| Topology::from_json(what), Ok)?;
+        return Ok(Player::new(World::new(topology)?));
+    }
+    let lesson = Lesson::parse(what, &std::fs::read_to_string(what)?)?;
+    let has_exercise = |step: &Step| step.items.iter().any(|item| item.part.exercise().is_some());
+    let step = lesson.steps.iter().position(has_exercise).ok_or("the lesson has no exercise")?;
+    Ok(Player::for_lesson_at(Arc::new(lesson), step)?)
+}
+
 fn execute(player: &mut Player, command: Command) {
     let command = match command {
         Command::New { language, region, code } => {
@@ -104,6 +119,9 @@ fn execute(player: &mut Player, command: Command) {
         }
         Command::Run { program, code } => {
             PlayerCommand::Program(ProgramCommand::Run { program, code })
+        }
+        Command::Test { language, code } => {
+            PlayerCommand::Program(ProgramCommand::Test { language, code })
         }
         Command::Stop { program } => PlayerCommand::Program(ProgramCommand::Stop { program }),
         Command::File { name, text } => match &Content::file(&name, text) {
@@ -138,10 +156,20 @@ fn look(player: &mut Player) -> Value {
     json!({
         "caption": model.caption.text(),
         "notice": model.notice,
+        "test": model.lesson.as_ref().map(|lesson| test(&lesson.test)),
         "moments": model.playback.events.iter().map(|event| &event.caption).collect::<Vec<_>>(),
         "streams": streams.collect::<Vec<_>>(),
         "programs": model.programs.all.iter().map(program).collect::<Vec<_>>(),
     })
+}
+
+fn test(state: &TestState) -> Value {
+    let text = |words: &[WordsView]| words.iter().map(|one| one.text.as_str()).collect::<String>();
+    match state {
+        TestState::None | TestState::Running => json!({}),
+        TestState::Failed(why) => json!({ "failed": text(why) }),
+        TestState::Passed(why) => json!({ "passed": text(why) }),
+    }
 }
 
 fn program(program: &ProgramView) -> Value {

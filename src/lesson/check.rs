@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::kernel::{Span, Time};
+use crate::kernel::{Machine, Span, Time};
 use crate::world::{History, Input, TopologyError, World};
 
 use super::autoplay::Autoplay;
@@ -175,7 +175,9 @@ impl Checker {
         if let PollResult::Wait(WaitReason::Goal(item)) = next {
             self.waited.insert((play.step(), item));
             match IdleProgram::new(play, world) {
-                None => self.idle = (!play.is_solving_goal()).then(|| IdleLearner::new(play, world)),
+                None => {
+                    self.idle = (!play.is_solving_goal()).then(|| IdleLearner::new(play, world))
+                }
                 Some(Ok(idle)) => self.idle_program = Some(idle),
                 Some(Err(why)) => self.failures.push((line(play), why)),
             }

@@ -46,6 +46,6 @@ pub use compare::first_difference;
 pub use error::LessonError;
 pub use model::{Item, Lesson, Part, Step};
 pub use play::{
-    ExerciseRun, ItemState, Judgement, LessonEvent, LogEntry, MissReason, Playthrough, PollResult, PredictionState,
-    WaitReason,
+    ExerciseRun, ItemState, Judgement, LessonEvent, LogEntry, MissReason, Playthrough, PollResult,
+    PredictionState, WaitReason,
 };

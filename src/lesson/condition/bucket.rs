@@ -27,7 +27,7 @@ pub(super) fn key(world: &World, at: (&str, &str, &str), attribute: &str) -> Val
             Value::Number(store.map_or(0, |store: &MessageStore| store.count_of(&subject)))
         }
         ("puts", _) => {
-            let all = store.into_iter().flat_map(MessageStore::iter);
+            let all = store.into_iter().flat_map(|store| store.iter_from(0));
             let puts = all.filter(|change| *change.subject == *subject && !is_update(change));
             Value::Number(puts.count() as u64)
         }

@@ -46,7 +46,9 @@ pub(super) fn read(language: &str, number: u32, lines: &[Line<'_>]) -> ParseResu
                 None => return Err((line, "each else: follows a when: of its own".to_owned())),
             },
             "pass" => pass = sentence(line, value)?,
-            _ if has_keys => return Err((line, format!("{text:?} is none of {}:", KEYS.join(": ")))),
+            _ if has_keys => {
+                return Err((line, format!("{text:?} is none of {}:", KEYS.join(": "))));
+            }
             _ => task.push(text),
         }
     }
@@ -100,7 +102,8 @@ fn place(line: u32, text: &str) -> ParseResult<(String, Option<String>)> {
 }
 
 fn duration(line: u32, text: &str) -> ParseResult<Span> {
-    let span = parse_duration(text).map(Span).filter(|span| *span > Span::ZERO && *span <= PATIENCE);
+    let span =
+        parse_duration(text).map(Span).filter(|span| *span > Span::ZERO && *span <= PATIENCE);
     span.ok_or_else(|| (line, format!("for is written 10s, at most {PATIENCE}, not {text:?}")))
 }
 

@@ -55,8 +55,13 @@ pub(super) fn read(lines: &[Line<'_>]) -> Result<Vec<Step>, Vec<LineError>> {
             steps.push(Step { title, line, items: Vec::new(), show: Show::default() });
         } else if let Some(step) = steps.last_mut() {
             match read_part(&body, event, inside, source, &mut step.show) {
-                Ok(Some(_)) if step.items.last().is_some_and(|last| last.part.exercise().is_some()) => {
-                    errors.push((line, "a program block ends its step; begin another with ##".to_owned()));
+                Ok(Some(_))
+                    if step.items.last().is_some_and(|last| last.part.exercise().is_some()) =>
+                {
+                    errors.push((
+                        line,
+                        "a program block ends its step; begin another with ##".to_owned(),
+                    ));
                 }
                 Ok(part) => step.items.extend(part.map(|part| Item { line, part })),
                 Err(why) => errors.push(why),

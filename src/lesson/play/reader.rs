@@ -360,8 +360,8 @@ impl Playthrough {
             self.log.partition_point(|entry| entry.position <= position).max(self.seen.min(1));
         let (behind, later) = self.log.split_at(known.min(self.log.len()));
         let next = self.lesson.item(place_after(behind));
-        let is_goal =
- next.is_some_and(|item| matches!(&item.part, Part::Goal(goal) if goal.exercise.is_none()));
+        let is_goal = next
+            .is_some_and(|item| matches!(&item.part, Part::Goal(goal) if goal.exercise.is_none()));
         is_goal
             && (unseen || !later.iter().any(|entry| matches!(entry.event, LessonEvent::Passed(_))))
     }

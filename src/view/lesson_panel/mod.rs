@@ -10,8 +10,8 @@ use crate::samples;
 use crate::world::World;
 
 use super::model::lesson::{
-    AskView, ChoiceView, ExerciseView, GoalView, LessonItem, LessonView, MissView, NextStep, Panels, StepDot,
-    TestState, Verdict, WordsView,
+    AskView, ChoiceView, ExerciseView, GoalView, LessonItem, LessonView, MissView, NextStep,
+    Panels, StepDot, TestState, Verdict, WordsView,
 };
 use actions::describe;
 

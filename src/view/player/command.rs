@@ -158,6 +158,13 @@ pub enum ProgramCommand {
         /// The code.
         code: String,
     },
+    /// Runs code in the test of the lesson's exercise.
+    Test {
+        /// The language.
+        language: Language,
+        /// The code.
+        code: String,
+    },
     /// Interrupts a program, like Ctrl+C. Ends it if that was done before, or cannot help.
     Stop {
         /// The program's name.

@@ -110,15 +110,6 @@ impl Player {
         }
     }
 
-    /// Prepares the test of the step's exercise, on a new branch from the end of that step. Returns the name
-    /// and the region of its program.
-    pub(super) fn begin_test(&mut self) -> Option<(String, String)> {
-        let play = self.playback.lesson().playthrough()?;
-        let (step, app) = (play.step(), play.exercise()?.client(self.world()));
-        self.playback.begin_test(step);
-        Some((app.name, app.cluster))
-    }
-
     /// Continues a lesson that waits for the engine.
     pub(super) fn continue_lesson_if_waiting(&mut self) {
         let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());

@@ -122,6 +122,7 @@ impl Player {
             }
             self.restore = None;
             self.playback.set_talk(false);
+            self.playback.lesson_mut().abandon_test();
             // A lesson cannot stop halfway.
             if !self.playback.is_in_lesson() {
                 self.abandon_lookahead();

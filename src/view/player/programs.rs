@@ -14,6 +14,7 @@ use crate::world::{Awaited, ClientSpec, Input, Role, WorkerCommand, WorkerId, Wo
 
 use super::Player;
 use super::command::ProgramCommand;
+use super::lookahead::Until;
 use super::playback::Mode;
 
 /// The screen time after which a worker that has not replied is called busy, in milliseconds.
@@ -119,6 +120,7 @@ impl Player {
                 self.start_inputs(&self.new_program_name(language), &region, language, code)
             }
             ProgramCommand::Run { program, code } => self.run_inputs(&program, code),
+            ProgramCommand::Test { language, code } => return self.run_test(language, code),
             ProgramCommand::Stop { program } => self.stop_inputs(&program),
             ProgramCommand::Continue { program } => {
                 self.notice = None;
@@ -134,6 +136,23 @@ impl Player {
                 inputs.into_iter().for_each(|input| player.playback.apply_input(input));
             });
         }
+    }
+
+    /// Runs code in the test of the lesson's exercise, on a new branch from the end of its step.
+    fn run_test(&mut self, language: Language, code: String) {
+        let Some(play) = self.playback.lesson().playthrough() else { return };
+        let Some(exercise) = play.exercise() else { return };
+        let (step, app) = (play.step(), exercise.client(self.world()));
+        self.playback.begin_test(step);
+        let inputs = self.start_inputs(&app.name, &app.cluster, language, code);
+        self.notice = self.world().check(&Input::AddClient(app)).err().map(|why| why.to_string());
+        if self.notice.is_some() {
+            return self.playback.lesson_mut().abandon_test();
+        }
+        self.look_ahead(Until::LessonWaits, |player| {
+            inputs.into_iter().for_each(|input| player.playback.apply_input(input));
+            player.playback.poll_lesson();
+        });
     }
 
     /// Returns a program of the current moment, with its state.

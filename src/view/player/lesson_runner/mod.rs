@@ -12,7 +12,9 @@ use std::sync::Arc;
 use crate::kernel::{BranchId, Time};
 use crate::lesson::condition::ViewedItem;
 use crate::lesson::link::LessonPosition;
-use crate::lesson::{ExerciseRun, LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason};
+use crate::lesson::{
+    ExerciseRun, LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason,
+};
 use crate::view::base::entity::Entity;
 use crate::view::events::step_index::Hop;
 use crate::view::lesson_panel::{panel, test_result};
@@ -161,7 +163,9 @@ impl LessonRunner {
     pub(super) fn waits_for_reader(&self, timeline: &Timeline) -> bool {
         match self.wait_reason(timeline) {
             None | Some(WaitReason::Engine) => false,
-            Some(WaitReason::Goal(_)) => self.playthrough().is_some_and(Playthrough::waits_for_exercise),
+            Some(WaitReason::Goal(_)) => {
+                self.playthrough().is_some_and(Playthrough::waits_for_exercise)
+            }
             Some(_) => true,
         }
     }
@@ -193,7 +197,8 @@ impl LessonRunner {
     pub(super) fn view(&self, timeline: &Timeline) -> Option<Arc<LessonView>> {
         let active = self.active.as_ref()?;
         let is_test = self.test_here(timeline).is_some();
-        let mut view = panel(&active.play, timeline.world(), !self.is_on_branch(timeline) && !is_test);
+        let mut view =
+            panel(&active.play, timeline.world(), !self.is_on_branch(timeline) && !is_test);
         match self.judgement() {
             Some(judgement) => {
                 view.test = test_result(&active.play, timeline.world(), judgement);

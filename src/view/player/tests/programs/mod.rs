@@ -1,5 +1,6 @@
 //! The user's programs, with workers that follow a script.
 
+mod exercise;
 pub(crate) mod fake;
 
 use crate::client::object::Content;
