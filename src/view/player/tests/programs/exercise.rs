@@ -95,7 +95,8 @@ fn each_run_begins_afresh_and_is_judged_under_faults() {
     assert_eq!((panel(&mut page).next, panel(&mut page).is_free), (NextStep::Do, false));
     assert_eq!(test(&mut page, &exercise.solution), "Passed. Crashes: 1.");
     let moments = page.player.view_model().playback.events;
-    assert!(moments.iter().any(|moment| moment.caption.contains("till")), "{moments:?}");
+    let mut captions = moments.iter().filter_map(|moment| moment.caption.as_ref());
+    assert!(captions.any(|caption| caption.contains("till")), "{moments:?}");
     assert_eq!(panel(&mut page).next, NextStep::Next);
     press(&mut page, LessonCommand::Next);
     let after = panel(&mut page);
