@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::client::program::Language;
 use crate::view::PlayerCommand;
+use crate::view::model::lesson::ExerciseView;
 use crate::view::model::{ProgramState, ProgramView, Programs};
 use crate::view::player::command::ProgramCommand;
 
@@ -63,6 +64,9 @@ struct Stored {
     current: Option<String>,
     /// The drafts, by the names of their programs.
     all: BTreeMap<String, Draft>,
+    /// For those of exercises: the code with which they began. Another exercise may have the same name.
+    #[serde(default)]
+    starts: BTreeMap<String, String>,
 }
 
 /// The drafts, as a context.
@@ -74,6 +78,8 @@ pub(crate) struct Drafts {
     pub(crate) draft: Memo<Draft>,
     /// Its program, if that exists at this moment.
     pub(crate) program: Memo<Option<ProgramView>>,
+    /// The exercise of the lesson's step, if it has one.
+    pub(crate) exercise: Memo<Option<ExerciseView>>,
     /// True if the editor should take the focus.
     pub(crate) wants_focus: RwSignal<bool>,
     player: PlayerHandle,
@@ -108,7 +114,37 @@ impl Drafts {
             own.unwrap_or_default().within(&programs.read().regions)
         });
         let wants_focus = RwSignal::new(false);
-        Self { name, draft, program, wants_focus, player, stored, store, store_last }
+        let exercise = Memo::new(move |_| player.model.read().lesson.as_ref()?.exercise.clone());
+        let drafts =
+            Self { name, draft, program, exercise, wants_focus, player, stored, store, store_last };
+        Effect::new(move |_| {
+            exercise.track();
+            untrack(|| drafts.open_exercise(None));
+        });
+        drafts
+    }
+
+    /// Puts the exercise into the editor: this code, else what the learner has made of it so far.
+    pub(crate) fn open_exercise(self, code: Option<String>) {
+        let Some(ExerciseView { program, language, region, start, .. }) = self.exercise.get()
+        else {
+            return;
+        };
+        self.store.update(|stored| {
+            let is_known =
+                stored.starts.insert(program.clone(), start.clone()).as_ref() == Some(&start);
+            if code.is_some() || !is_known || !stored.all.contains_key(&program) {
+                let draft =
+                    Draft { code: code.unwrap_or(start), language, region, is_sample: false };
+                stored.all.insert(program.clone(), draft);
+            }
+            stored.current = Some(program);
+        });
+    }
+
+    /// Returns whether the draft in the editor is that of the exercise.
+    pub(crate) fn is_for_exercise(self) -> bool {
+        self.exercise.read().as_ref().is_some_and(|exercise| exercise.program == *self.name.read())
     }
 
     /// Returns the draft that was changed last in this browser, and its store. A frame has none.
@@ -152,12 +188,16 @@ impl Drafts {
         self.put(self.name.get_untracked(), draft);
     }
 
-    /// Runs the draft in the editor: as the next fragment of its program if that is possible, else as a new
-    /// program.
+    /// Runs the draft in the editor: in the test of its exercise, as the next fragment of its program if that
+    /// is possible, or else as a new program.
     pub(crate) fn run(self) {
         let (name, draft) = (self.name.get_untracked(), self.draft.get_untracked());
         if draft.code.trim().is_empty() {
             return;
+        }
+        if untrack(|| self.is_for_exercise()) {
+            let test = ProgramCommand::Test { language: draft.language, code: draft.code };
+            return self.player.dispatch(PlayerCommand::Program(test));
         }
         let program = self.program.get_untracked().filter(|program| draft.suits(program));
         if program.is_none() {

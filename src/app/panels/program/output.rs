@@ -26,6 +26,9 @@ pub(super) fn StateLine(
         match (progress.get(), &*drafts.program.read()) {
             (Some(share), _) if share < 1.0 => format!("Loading {}…", draft.language.label()),
             (Some(_), _) => format!("Starting {}…", draft.language.label()),
+            (None, _) if drafts.is_for_exercise() => {
+                format!("Run starts {} afresh, and tests it.", *name)
+            }
             (None, Some(program)) if !draft.suits(program) => {
                 format!("Run starts a new program, beside {}.", *name)
             }
