@@ -51,8 +51,9 @@ pub fn for_text(lesson: &Lesson) -> Vec<Advice> {
 /// Returns the warnings about tasks that explain no miss.
 pub fn for_misses(lesson: &Lesson) -> Vec<Advice> {
     let items = lesson.steps.iter().flat_map(|step| &step.items);
+    let tasks = items.filter(|item| item.part.exercise().is_none());
     let bare =
-        items.filter(|item| matches!(&item.part, Part::Goal(goal) if goal.misses.is_empty() && goal.exercise.is_none()));
+        tasks.filter(|item| matches!(&item.part, Part::Goal(goal) if goal.misses.is_empty()));
     let what = "this task explains no mistake; add miss: with the reason for the likeliest one";
     bare.map(|item| (item.line, what.to_owned())).collect()
 }

@@ -18,7 +18,8 @@ const EXPECTED = {
   "25-repair-a-worker.md": {
     start: /holds 3 payments/,
     nothing: /Orders with a payment: 0\.$/,
-    wrong: [[(code) => code.replace("    await task.ack()\n", "").replace("    order =", "    await task.ack()\n$&"), /a payment: 1\.$/]],
+    // The ack comes before the work.
+    wrong: [[(code) => code.replace(/( +order =.*?)( +await task\.ack\(\)\n)/s, "$2$1"), /a payment: 1\.$/]],
   },
 };
 
