@@ -110,7 +110,7 @@ const JAVASCRIPT: Signs = Signs {
         "import {",
     ],
     ends: &[";", ") {"],
-    parts: &["console.log", "=>", "@nats-io", "require(", "===", "new "],
+    parts: &["console.log", "=>", "@nats-io", "require(", "===", "= new ", "await new "],
 };
 
 impl Signs {
