@@ -12,7 +12,7 @@ const IN_LESSON: usize = 5;
 /// … for an action of the user, which is one of them …
 const AFTER_ACTION: usize = 6;
 /// … for a run of their code, which makes many calls …
-const AFTER_RUN: usize = 12;
+const AFTER_RUN: usize = 16;
 /// … and for a message that an application sends by itself.
 const IN_ROUTINE: usize = 4;
 /// The extra weight of a moment that must be told.
@@ -26,7 +26,7 @@ pub(super) const SLIGHT: u8 = 40;
 
 /// Returns the moments for a step of a lesson.
 pub(super) fn for_lesson(moments: Vec<Moment>) -> Vec<Moment> {
-    heaviest(moments, IN_LESSON)
+    heaviest(moments, IN_LESSON, have_same_label)
 }
 
 /// Returns the moments that matter. `busy`: applications run by themselves. `is_run`: the user has run code.
@@ -45,7 +45,11 @@ pub(super) fn effects(moments: &[Moment], busy: bool, is_run: bool) -> Vec<Momen
         works_until = moment.works_until.or(works_until);
         kept.push(Moment { wanted: moment.wanted || is_action || is_first_work, ..moment.clone() });
     }
-    heaviest(kept, if is_run { AFTER_RUN } else { AFTER_ACTION })
+    match is_run {
+        // The user looks for each of their calls: a put of another key or value is no repeat.
+        true => heaviest(kept, AFTER_RUN, have_same_words),
+        false => heaviest(kept, AFTER_ACTION, have_same_label),
+    }
 }
 
 /// Returns the moments of one message. Each `turn` takes another one, so that all applications are seen.
@@ -60,7 +64,7 @@ pub(super) fn routine(moments: &[Moment], turn: usize) -> Vec<Moment> {
     }
     let root = roots.get(turn % roots.len().max(1));
     let Some(root) = root else { return Vec::new() };
-    let mut picked = heaviest(of(*root).cloned().collect(), IN_ROUTINE);
+    let mut picked = heaviest(of(*root).cloned().collect(), IN_ROUTINE, have_same_label);
     // What went wrong stays in the caption, unless something more important follows.
     let top = picked.iter().enumerate().max_by_key(|(_, moment)| moment.weight());
     if let Some((n, _)) = top.filter(|(_, moment)| moment.is_fault()) {
@@ -69,10 +73,23 @@ pub(super) fn routine(moments: &[Moment], turn: usize) -> Vec<Moment> {
     picked
 }
 
+fn have_same_label(a: &Moment, b: &Moment) -> bool {
+    a.label() == b.label()
+}
+
+fn have_same_words(a: &Moment, b: &Moment) -> bool {
+    let stories = a.story.as_ref().zip(b.story.as_ref());
+    stories.is_none_or(|(a, b)| a.caption.spans == b.caption.spans)
+}
+
 /// Picks at most `most` moments: first those that must be told, then those with the highest weight. Repeated
 /// stories lose weight each time, except the last one that must be told. Nothing minor follows the most
 /// important moment.
-fn heaviest(moments: Vec<Moment>, most: usize) -> Vec<Moment> {
+fn heaviest(
+    moments: Vec<Moment>,
+    most: usize,
+    repeats: fn(&Moment, &Moment) -> bool,
+) -> Vec<Moment> {
     let matters = |moment: &Moment| moment.weight() >= SLIGHT || moment.wanted;
     let any_matters = moments.iter().any(matters);
     let awaited = moments.iter().rposition(|moment| moment.wanted);
@@ -81,7 +98,7 @@ fn heaviest(moments: Vec<Moment>, most: usize) -> Vec<Moment> {
         if any_matters && !matters(&moment) {
             continue;
         }
-        let same = |known: &Moment| known.label() == moment.label();
+        let same = |known: &Moment| repeats(known, &moment);
         let again = told.iter().filter(|(_, known)| same(known)).count();
         let less = if awaited == Some(n) { 0 } else { AGAIN.saturating_mul(again as u8) };
         let full = moment.weight().saturating_add(if moment.wanted { WANTED } else { 0 });

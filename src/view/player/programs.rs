@@ -97,9 +97,12 @@ impl Player {
     pub(super) fn worker_progress(&self) -> Option<Busy> {
         let (process, awaited) =
             self.playback.timeline().awaited().filter(|_| self.is_showing())?;
-        let (name, language) =
-            (self.world().name(process), self.world().program(process)?.language());
+        let (name, program) = (self.world().name(process), self.world().program(process)?);
+        let language = program.language();
         let (what, done) = match awaited {
+            Awaited::Start if program.turns().count() > 1 => {
+                (format!("Starting {name} again, to run it up to here"), None)
+            }
             Awaited::Start => (format!("Starting {}", language.label()), None),
             Awaited::Rerun(done, all) => {
                 (format!("Running {name} again up to here"), Some(done as f64 / all as f64))

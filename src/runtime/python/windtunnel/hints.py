@@ -13,7 +13,9 @@ _ADVICE = {
         r"\1 belongs to another client library. Programs here use nats-py, which begins with nats.connect().",
     r"ModuleNotFoundError: .*?'([\w.]+)'":
         r"The package \1 is not available here. Programs can use nats-py and Python's standard library.",
-    r"NameError: name '(\w+)'": r"Nothing has defined \1 yet. If another fragment does, run that one first.",
+    r"NameError: name '(\w+)'":
+        r"Nothing has defined \1 here. A fragment sees the globals of earlier ones, but not the variables"
+        r" inside a function such as main().",
     r"FileNotFoundError: .*'(.+)'": r"There is no file \1. Drop it on the page, or use the sample model.pkl.",
     r"NoStreamResponseError": "No stream answered. Create one for this subject, or wait for its leader.",
     r"BucketNotFoundError": "This bucket does not exist yet. Create it first.",

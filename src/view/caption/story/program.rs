@@ -117,6 +117,10 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
         (Some(SubjectKind::Key { .. }), _) => {
             let words = [me, Word::Name(subject), Word::Value(&message.payload)];
             return match kv::Operation::of(message) {
+                // A list of keys asks for headers only.
+                kv::Operation::Put if message.header("Nats-Msg-Size").is_some() => {
+                    template(70, "{} sees it|{} sees the key {}", &words)
+                }
                 kv::Operation::Put => template(70, "{} sees it|{} sees that {} is {}", &words),
                 _ => template(70, "{} sees it|{} sees that {} is gone", &words),
             };
