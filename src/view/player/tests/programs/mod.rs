@@ -77,6 +77,15 @@ fn a_run_is_told_like_any_action_and_comes_to_rest() {
 }
 
 #[test]
+fn calls_of_the_same_kind_are_all_told() {
+    let page = ran("connect\norder\norder\norder");
+    let moments = page.player.playback.timeline().moments().all().iter();
+    let told: Vec<String> =
+        moments.filter_map(|one| Some(one.story.as_ref()?.caption.text())).collect();
+    assert_eq!(told.iter().filter(|text| text.contains("gets the ack")).count(), 3, "{told:#?}");
+}
+
+#[test]
 fn the_world_stands_still_until_the_reply_comes() {
     let mut page = Page::new();
     let before = page.player.world().now();
