@@ -57,10 +57,10 @@ journey("a draft is checked by line, previewed, and never lost", "?write", async
   const selected = await editor(page).evaluate((it) => it.value.slice(it.selectionStart, it.selectionEnd));
   assert.equal(selected, "stream ORDERS messages == 7");
   await page.getByRole("tab", { name: "Format" }).click();
-  await page.getByText("The full guide").click();
+  await page.getByText("The full guide:").click();
   await heading(page, "Conditions").waitFor();
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
-  await page.getByText("The full guide").click();
+  await page.getByText("The full guide:").click();
   assert.deepEqual(await accessibilityFindings(page), []);
 
   await page.reload();
