@@ -121,6 +121,8 @@ export function createEditor(host, label, hint, onChange, onRun) {
   };
   const extensions = [
     lineNumbers(),
+    // Otherwise a pasted long line scrolls the beginnings of all lines out of view.
+    EditorView.lineWrapping,
     history(),
     indentOnInput(),
     bracketMatching(),
