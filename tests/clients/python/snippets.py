@@ -170,6 +170,9 @@ async def set_up(nc, js, snippet, wanted):
             data = base64.b64decode(message["data"])
             # What was expected of the stream when it was published, it need not be any more.
             headers = {k: v for k, v in message["headers"] if not k.startswith("Nats-Expected-")}
+            if wanted[0] == "Publish":
+                # The snippet is to store its message, which would otherwise be a duplicate.
+                headers.pop("Nats-Msg-Id", None)
             ack = await js.publish(message["subject"], data, headers=headers or None)
             if "Get" == wanted[0] and ack.seq != message["seq"]:
                 raise RuntimeError("the world's messages are not numbered without gaps")
