@@ -56,7 +56,7 @@ pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
     let parties = processes.filter_map(|(n, slot)| {
         let process = ProcId(n as u32);
         let there = match world.sim().process(process)? {
-            Node::Server(_) | Node::Client(_) => !world.is_removed(process),
+            Node::Server(_) | Node::Client(_) | Node::Program(_) => !world.is_removed(process),
             _ => false,
         };
         there.then(|| slot.name.to_string())

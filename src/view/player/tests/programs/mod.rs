@@ -10,7 +10,7 @@ use crate::lesson::link::{Link, SceneRef};
 use crate::view::model::ProgramState;
 use crate::view::what_if::{OnStage, WhatIf};
 use crate::view::{Entity, Pace, Player, PlayerCommand, ProgramCommand};
-use crate::world::faults::{CRASH, PAUSE};
+use crate::world::faults::{CRASH, PAUSE, partition};
 use crate::world::results::Count;
 use crate::world::what_if::Change;
 use crate::world::{Input, WorkerCommand};
@@ -83,6 +83,19 @@ fn calls_of_the_same_kind_are_all_told() {
     let told: Vec<String> =
         moments.filter_map(|one| Some(one.story.as_ref()?.caption.text())).collect();
     assert_eq!(told.iter().filter(|text| text.contains("gets the ack")).count(), 3, "{told:#?}");
+}
+
+#[test]
+fn a_program_can_be_isolated() {
+    let mut page = ran("connect\norder");
+    let parties = page.player.view_model().faults.parties.clone();
+    let (own, others): (Vec<String>, _) = parties.into_iter().partition(|name| name == NAME);
+    assert_eq!(own, [NAME]);
+    apply(&mut page, Input::Fault(partition(&[own, others], true)));
+    page.settle();
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "order".to_owned() });
+    page.settle();
+    assert_eq!(page.printed(), "ack\ntimeout\n");
 }
 
 #[test]
