@@ -1,5 +1,5 @@
 //! The workers that run the programs of a world, as the engine sees them: which to start, what to send
-//! them, and what they have replied. Whoever owns them carries out the [`WorkerCommand`]s.
+//! them, and what they have replied. Their owner executes the [`WorkerCommand`]s.
 //!
 //! A world can go back, and a worker cannot. So each worker's turns are remembered: while the world asks
 //! the same again, it gets the same replies. Only when it asks something else is the worker replaced, by one

@@ -24,7 +24,7 @@ const BROWSERS = {
 async function escape(url) {
   const event = (target, success) =>
     new Promise((resolve, reject) => {
-      // Firefox collects an object that nobody holds before it reports the error.
+      // Firefox collects an unreferenced object before it reports the error.
       (self.held ??= []).push(Object.assign(target, { [success]: resolve, onerror: reject }));
     });
   const script = (source) => URL.createObjectURL(new Blob([source], { type: "text/javascript" }));

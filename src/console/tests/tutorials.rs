@@ -1,4 +1,4 @@
-//! What tutorials type and our own pages do not: connection flags, contexts, templates and raw requests.
+//! Commands that only tutorials use: connection flags, contexts, templates and raw requests.
 
 use super::*;
 use crate::world::Topology;

@@ -1,4 +1,4 @@
-//! What forms, captions and the stage say in a super-cluster.
+//! The texts of forms, captions and the stage in a super-cluster.
 
 use super::*;
 
