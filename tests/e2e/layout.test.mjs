@@ -39,7 +39,7 @@ for (const [width, height] of SIZES.slice(0, 2)) {
       const isShown = (one) => one.checkVisibility() && one.getBoundingClientRect().top >= 0;
       return all.filter((one) => isShown(one) && !one.closest(".caption__text")).length;
     });
-    assert.ok(controls >= 15 && controls <= 25, `${controls} controls`);
+    assert.ok(controls >= 15 && controls <= 24, `${controls} controls`);
     assert.ok(!overlap(await page.locator(".first-step").boundingBox(), stage), "the hint hides nothing");
     assert.deepEqual(await accessibilityFindings(page), []);
     await button(page, "Publish an order").click();

@@ -154,9 +154,9 @@ pub(super) fn ZoomControls(zoom: Zoom) -> impl IntoView {
     view! {
         {edges.collect_view()}
         <div class="stage__zoom" role="group" aria-label="Zoom">
+            {button("Zoom to fit", "0", Icon::Fit, Viewport::shows_all, |_| Camera::FIT)}
             {button("Zoom out", "-", Icon::ZoomOut, Viewport::shows_all, |view| view.stepped(false))}
             {button("Zoom in", "+", Icon::ZoomIn, Viewport::is_closest, |view| view.stepped(true))}
-            {button("Zoom to fit", "0", Icon::Fit, Viewport::shows_all, |_| Camera::FIT)}
         </div>
     }
     .into_any()
