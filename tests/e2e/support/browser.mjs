@@ -21,11 +21,34 @@ export function findBrowser(env = process.env) {
   throw new Error("no Chromium found: install it or set CHROMIUM to its path");
 }
 
+/**
+ * Parts of Chromium that cost time or ask the network. With each new context, the first two would load web
+ * pages for the address bar, which takes longer than loading ours. This list replaces Playwright's.
+ */
+const DISABLED_FEATURES = [
+  "WebUIOmniboxPopup",
+  "WebUIOmniboxAimPopup",
+  "AimEnabled",
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "AvoidCorsURLLoaderRestartOnRedirect",
+  "DestroyProfileOnBrowserClose",
+  "HttpsFirstBalancedModeAutoEnable",
+  "HttpsUpgrades",
+  "LensOverlay",
+  "MediaRouter",
+  "NetworkTimeServiceQuerying",
+  "OptimizationHints",
+  "PaintHolding",
+  "PreconnectToSearch",
+  "ThirdPartyStoragePartitioning",
+];
+
 export function launch() {
   return chromium.launch({
     executablePath: findBrowser(),
     chromiumSandbox: false,
     args: [
+      `--disable-features=${DISABLED_FEATURES}`,
       "--disable-gpu",
       "--disable-quic",
       "--disable-dev-shm-usage",
