@@ -1,4 +1,5 @@
 // Fetches the runtime of a language for the sandbox, which has no network. Each is fetched once per page.
+// The files are Blobs: the browser keeps one copy of each, however many workers get it.
 //
 // xtask/programs.mjs defines RUNTIMES: for each language its files, each with name, URL and size in bytes.
 
@@ -8,68 +9,79 @@ const PATIENCE = 60_000;
 /** The downloads that are under way or done, by language. */
 const downloads = new Map();
 
-/** Returns the bytes of a file, and calls `onBytes(count)` as they arrive. Errors are for the user. */
-async function fetchFile({ name, url, size }, onBytes) {
-  const controller = new AbortController();
-  const bytes = new Uint8Array(size);
-  let received = 0;
-  let response, stallTimer;
+const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
+
+/**
+ * Resolves to the request for a file when it has ended, in any way. `onProgress(event)` follows it. With
+ * `fetch`, progress could be had only by passing all bytes through the page's memory.
+ */
+function request(url, onProgress) {
+  const request = new XMLHttpRequest();
+  let stallTimer;
 
   function expectProgress() {
     clearTimeout(stallTimer);
-    stallTimer = setTimeout(() => controller.abort(), PATIENCE);
+    stallTimer = setTimeout(() => request.abort(), PATIENCE);
   }
 
-  try {
-    expectProgress();
-    response = await fetch(new URL(url, import.meta.url), { signal: controller.signal });
-    const reader = response.body.getReader();
-    for (let part; response.ok && !(part = await reader.read()).done; expectProgress()) {
-      if (received + part.value.length <= size) bytes.set(part.value, received);
-      received += part.value.length;
-      onBytes(part.value.length);
-    }
-  } catch {
-    throw new Error("The download failed. Check your connection, and run the program again.");
-  } finally {
-    clearTimeout(stallTimer);
-  }
-  if (!response.ok) {
+  request.open("GET", new URL(url, import.meta.url));
+  request.responseType = "blob";
+  request.addEventListener("progress", expectProgress);
+  request.addEventListener("progress", onProgress);
+  request.addEventListener("loadend", () => clearTimeout(stallTimer));
+  request.send();
+  expectProgress();
+  return new Promise((resolve) => request.addEventListener("loadend", () => resolve(request)));
+}
+
+/** Resolves to a file, and calls `onBytes(count)` with its bytes so far. Errors are for the user. */
+async function fetchFile({ name, url, size }, onBytes) {
+  // Some browsers count the bytes of a compressed file as they are sent, and then know their total.
+  const onProgress = ({ loaded, total }) => onBytes(Math.round(size * Math.min(1, loaded / (total || size))));
+  const { status, response } = await request(url, onProgress);
+  if (status === 0) throw new Error("The download failed. Check your connection, and run the program again.");
+  if (status !== 200) {
     throw new Error(
-      `The host answers ${response.status} for ${name}, so programs are missing. This site was built ` +
+      `The host answers ${status} for ${name}, so programs are missing. This site was built ` +
         "without Node, or its folder programs was not uploaded completely.",
     );
   }
-  if (received !== size) throw new Error("The site has been updated. Reload the page.");
-  return bytes.buffer;
+  if (response.size !== size) throw new Error("The site has been updated. Reload the page.");
+  onBytes(size);
+  return response;
 }
 
 function startDownload(language) {
   const list = RUNTIMES[language];
-  const download = { done: 0, all: list.reduce((sum, { size }) => sum + size, 0), listeners: new Set() };
+  const received = list.map(() => 0);
+  const listeners = new Set();
+  const progress = () => [sum(received), sum(list.map(({ size }) => size))];
 
-  function onBytes(count) {
-    download.done = Math.min(download.done + count, download.all);
-    for (const listener of download.listeners) listener(download.done, download.all);
+  function start(file, index) {
+    return fetchFile(file, (count) => {
+      received[index] = count;
+      for (const listener of listeners) listener(...progress());
+    });
   }
 
-  const entries = list.map(async (file) => [file.name, await fetchFile(file, onBytes)]);
-  download.files = Promise.all(entries);
+  const blobs = list.map(start);
+  const all = Promise.all(blobs);
   // The next program tries again.
-  download.files.catch(() => downloads.delete(language));
-  return download;
+  all.catch(() => downloads.delete(language));
+  return { progress, listeners, all, files: new Map(list.map(({ name }, index) => [name, blobs[index]])) };
 }
 
-/** Resolves to a new Map from the names of a runtime's files to their ArrayBuffers. */
-export async function downloadRuntime(language, onProgress) {
+/**
+ * Returns a new Map from the names of a runtime's files to promises of their Blobs. Calls
+ * `onProgress(doneBytes, allBytes)` until they are all there.
+ */
+export function downloadRuntime(language, onProgress) {
   if (!Object.hasOwn(RUNTIMES, language)) throw new Error(`This site has no runtime for ${language}.`);
   if (!downloads.has(language)) downloads.set(language, startDownload(language));
-  const { done, all, listeners, files } = downloads.get(language);
+  const { progress, listeners, all, files } = downloads.get(language);
+  const unlisten = () => listeners.delete(onProgress);
   listeners.add(onProgress);
-  onProgress(done, all);
-  try {
-    return new Map(await files);
-  } finally {
-    listeners.delete(onProgress);
-  }
+  all.then(unlisten, unlisten);
+  onProgress(...progress());
+  return new Map(files);
 }

@@ -6,13 +6,16 @@ import { downloadRuntime } from "./download.js";
 /** The file of a runtime that is the worker's script. */
 const SCRIPT = "worker.js";
 /** The milliseconds that the sandbox has for its first sign of life. */
-const PATIENCE = 60_000;
+const START_PATIENCE = 60_000;
+/** The milliseconds that a language has to load. Pyodide never says that its WebAssembly has failed. */
+const LOAD_PATIENCE = 120_000;
 /** The most characters of a reply, and of an error. */
 const [MAX_REPLY, MAX_ERROR] = [64_000_000, 1000];
 
 const BLOCKED =
   "The sandbox for programs does not start. Check your connection. If that stays so, the browser or the " +
   "host's content security policy forbids it.";
+const STUCK = "The program's runtime does not start. Perhaps memory is short: close other programs or tabs.";
 
 /** Adds a hidden frame to the page, which starts a worker with this script and gives it the port. */
 function addFrame(script, port) {
@@ -37,11 +40,12 @@ export function spawn(language, { onProgress, onReady, onReply, onError }) {
   /** The requests that have no reply yet. The first one is with the worker, once that is ready. */
   const requests = [];
   let state = "starting";
-  let frame, startTimer;
+  let frame, startTimer, loadTimer;
 
   function terminate() {
     state = "ended";
     clearTimeout(startTimer);
+    clearTimeout(loadTimer);
     port.close();
     frame?.remove();
   }
@@ -67,6 +71,7 @@ export function spawn(language, { onProgress, onReady, onReply, onError }) {
       clearTimeout(startTimer);
     } else if (state === "loading" && data?.ready) {
       state = "ready";
+      clearTimeout(loadTimer);
       sendNext();
       onReady?.();
     } else if (state === "ready" && requests.length > 0 && typeof data?.reply === "string") {
@@ -82,14 +87,17 @@ export function spawn(language, { onProgress, onReady, onReply, onError }) {
   }
 
   async function start() {
-    const files = await downloadRuntime(language, (...bytes) => state === "ended" || onProgress?.(...bytes));
+    const files = downloadRuntime(language, (...bytes) => state === "ended" || onProgress?.(...bytes));
+    const script = await files.get(SCRIPT);
     if (state === "ended") return;
+    // The sandbox starts while the other files are still on their way.
     port.onmessage = hear;
-    frame = addFrame(files.get(SCRIPT), workersPort);
-    startTimer = setTimeout(() => fail(BLOCKED), PATIENCE);
-    files.delete(SCRIPT);
-    // Copied, because the next worker needs them too.
-    port.postMessage(files);
+    frame = addFrame(script, workersPort);
+    startTimer = setTimeout(() => fail(BLOCKED), START_PATIENCE);
+    const blobs = await Promise.all([...files].map(async ([name, blob]) => [name, await blob]));
+    if (state === "ended") return;
+    port.postMessage(new Map(blobs));
+    loadTimer = setTimeout(() => fail(STUCK), LOAD_PATIENCE);
   }
 
   Promise.resolve()

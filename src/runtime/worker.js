@@ -1,9 +1,8 @@
 // The core of a worker, for any language: takes turns with the page (src/client/program/protocol.rs).
 //
 // A language is a function `load(files, host)`. `files` maps the names of its runtime's files to their
-// ArrayBuffers, until it has loaded. It resolves to `{ turn(events) }`, which runs the program until it
-// waits, and resolves to `{ until, waits }`. Events and acts are those of the protocol, with Uint8Arrays
-// for bytes.
+// Blobs. It resolves to `{ turn(events) }`, which runs the program until it waits, and resolves to
+// `{ until, waits }`. Events and acts are those of the protocol, with Uint8Arrays for bytes.
 
 import { Acts, fromBase64 } from "./acts.js";
 import { Clock, installClock } from "./clock.js";
@@ -29,8 +28,6 @@ async function start(load, files) {
     /** Adds an act to the reply. */
     act: (act) => acts.add(act, clock.now),
   });
-  // Python's are 14 MB, which can now be collected.
-  files.clear();
   // Loading takes no time, however often it has read the clock.
   clock.now = 0;
 

@@ -1,11 +1,11 @@
-// Python for the worker: starts Pyodide from the bytes that the page has passed in, and gives its turns to
+// Python for the worker: starts Pyodide from the files that the page has passed in, and gives its turns to
 // the package in the folder windtunnel. xtask/python-runtime.mjs prepares the files.
 
 const NATS = "/lib/nats.zip";
 const PACKAGES = "/lib/runtime";
 
-async function importModule(bytes) {
-  const url = URL.createObjectURL(new Blob([bytes], { type: "text/javascript" }));
+async function importModule(file) {
+  const url = URL.createObjectURL(new Blob([await file.arrayBuffer()], { type: "text/javascript" }));
   try {
     return await import(url);
   } finally {
@@ -25,7 +25,7 @@ async function startPyodide(files) {
     return await loadPyodide({
       indexURL: "https://runtime.invalid/",
       createPyodideModule: (await importModule(files.get("pyodide.asm.mjs"))).default,
-      lockFileContents: new TextDecoder().decode(files.get("pyodide-lock.json")),
+      lockFileContents: await files.get("pyodide-lock.json").text(),
       env: { PYTHONHASHSEED: "0", PYTHONDONTWRITEBYTECODE: "1", PYTHONPATH: `${NATS}:${PACKAGES}` },
     });
   } finally {
@@ -36,9 +36,9 @@ async function startPyodide(files) {
 /** Loads Python, as worker.js expects of a language. */
 export async function load(files, host) {
   const pyodide = await startPyodide(files);
-  pyodide.FS.writeFile(NATS, new Uint8Array(files.get("nats.zip")));
+  pyodide.FS.writeFile(NATS, new Uint8Array(await files.get("nats.zip").arrayBuffer()));
   pyodide.FS.mkdirTree(`${PACKAGES}/windtunnel`);
-  const modules = JSON.parse(new TextDecoder().decode(files.get("windtunnel.json")));
+  const modules = JSON.parse(await files.get("windtunnel.json").text());
   for (const [name, source] of Object.entries(modules)) {
     pyodide.FS.writeFile(`${PACKAGES}/windtunnel/${name}`, source);
   }

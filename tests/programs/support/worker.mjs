@@ -10,7 +10,7 @@ async function filesOf(language) {
   if (language !== "python") return new Map();
   const { pythonFiles } = await import("../../../xtask/python-runtime.mjs");
   const files = await pythonFiles(CACHE);
-  return new Map([...files].map(([name, bytes]) => [name, new Uint8Array(bytes).buffer]));
+  return new Map([...files].map(([name, bytes]) => [name, new Blob([bytes])]));
 }
 
 /**
