@@ -3,6 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { launch } from "../tests/e2e/support/browser.mjs";
 import { DIST, startHost } from "../tests/e2e/support/host.mjs";
@@ -10,60 +11,96 @@ import { PAGE, outputOf, readWithPage } from "../tests/e2e/support/sandbox.mjs";
 
 /** The number of fresh browsers for each language. The median counts. */
 const ROUNDS = 3;
+/** The seconds in which a browser frees what a start has left behind, without being asked to. */
+const SETTLING = 30;
+/** The seconds of processor time per second below which a browser has finished its own start. */
+const IDLE = 0.05;
 const FIRST_LINES = { python: 'import nats\nprint("hello")', javascript: 'console.log("hello")' };
 
+const sum = (values) => values.reduce((total, value) => total + value, 0);
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
-/** Returns the megabytes of all processes that show pages, shared memory in parts. NaN except on Linux. */
-async function memory(browser) {
+/** Returns the megabytes of a process, shared memory in parts. NaN except on Linux. */
+function megabytesOf({ id }) {
   if (process.platform !== "linux") return NaN;
-  const devtools = await browser.newBrowserCDPSession();
-  const { processInfo } = await devtools.send("SystemInfo.getProcessInfo");
-  const usage = ({ id }) => readFileSync(`/proc/${id}/smaps_rollup`, "utf8");
-  const kilobytes = (renderer) => Number(usage(renderer).match(/Pss: +(\d+)/)[1]);
-  const renderers = processInfo.filter(({ type }) => type === "renderer");
-  return renderers.reduce((sum, renderer) => sum + kilobytes(renderer), 0) / 1000;
+  try {
+    return readFileSync(`/proc/${id}/smaps_rollup`, "utf8").match(/Pss: +(\d+)/)[1] / 1000;
+  } catch {
+    // It has just ended.
+    return 0;
+  }
 }
 
-/** Runs in the page: starts a program, and returns its acts and the seconds that they took. */
+/** Returns the memory and processor time of all processes of a browser. Its main process holds the Blobs. */
+async function usage(devtools) {
+  const { processInfo } = await devtools.send("SystemInfo.getProcessInfo");
+  return { memory: sum(processInfo.map(megabytesOf)), cpu: sum(processInfo.map(({ cpuTime }) => cpuTime)) };
+}
+
+/** Resolves to the usage of a browser once it is idle. */
+async function usageWhenIdle(devtools) {
+  for (;;) {
+    const before = await usage(devtools);
+    await sleep(1000);
+    const now = await usage(devtools);
+    if (now.cpu - before.cpu < IDLE) return now;
+  }
+}
+
+/** Runs in the page: starts a program, and returns its acts and the seconds of and after the download. */
 async function firstLine([language, code]) {
   const begin = performance.now();
-  const acts = await (await start(language)).run(code);
-  return { acts, seconds: (performance.now() - begin) / 1000 };
+  const program = await start(language);
+  const acts = await program.run(code);
+  const [downloaded, end] = [program.downloadedAt, performance.now()];
+  return { acts, download: (downloaded - begin) / 1000, rest: (end - downloaded) / 1000 };
 }
 
-/** Returns the seconds and megabytes of a first and of a second program, in a fresh browser. */
+/** Returns the figures of a first and of a second program in a fresh browser, as `[label, value, unit]`. */
 async function measure(language) {
   const browser = await launch();
-  const page = await browser.newPage();
+  const [page, devtools] = [await browser.newPage(), await browser.newBrowserCDPSession()];
   await page.goto(host.url + PAGE);
-  const figures = [];
-  for (let count = 0; count < 2; count++) {
-    const before = await memory(browser);
-    const { acts, seconds } = await page.evaluate(firstLine, [language, FIRST_LINES[language]]);
+
+  async function run() {
+    const before = await usageWhenIdle(devtools);
+    const { acts, download, rest } = await page.evaluate(firstLine, [language, FIRST_LINES[language]]);
     if (outputOf(acts) !== "hello\n") throw new Error(`${language} has answered ${JSON.stringify(acts)}`);
-    figures.push(seconds, (await memory(browser)) - before);
+    const { memory, cpu } = await usage(devtools);
+    return { before, download, rest, memory: memory - before.memory, cpu: cpu - before.cpu };
   }
+
+  const first = await run();
+  await sleep(SETTLING * 1000);
+  const second = await run();
   await browser.close();
-  return figures;
+  return [
+    ["download from this machine", first.download, "s"],
+    ["first line, after the download", first.rest, "s"],
+    ["processor time for both", first.cpu, "s"],
+    ["more memory at the first line", first.memory, "MB"],
+    [`more memory ${SETTLING} s later`, second.before.memory - first.before.memory, "MB"],
+    ["a second program's first line", second.rest, "s"],
+    ["more memory for it, at that line", second.memory, "MB"],
+  ];
 }
 
 /** Returns the megabytes of the runtime's files that the host has sent, after gzip. */
-function download() {
+function downloadSize() {
   const files = new Set(host.served.map(({ file }) => file).filter((file) => file.startsWith("programs")));
-  return [...files].reduce((sum, file) => sum + gzipSync(readFileSync(join(DIST, file))).length, 0) / 1e6;
+  return sum([...files].map((file) => gzipSync(readFileSync(join(DIST, file))).length)) / 1e6;
 }
 
-// On this machine, so that the download takes almost no time.
 const host = await startHost({ read: readWithPage });
-console.log("| language | download (gzip) | first line | memory | a second program | its memory |");
-console.log("|---|---:|---:|---:|---:|---:|");
 for (const language of Object.keys(FIRST_LINES)) {
   host.served.length = 0;
   const rounds = [];
   while (rounds.length < ROUNDS) rounds.push(await measure(language));
-  const figures = rounds[0].map((_, column) => median(rounds.map((round) => round[column])));
-  const cells = figures.map((value, at) => (at % 2 ? `${value.toFixed(0)} MB` : `${value.toFixed(2)} s`));
-  console.log(`| ${language} | ${download().toFixed(2)} MB | ${cells.join(" | ")} |`);
+  console.log(`| ${language} | |\n|---|---:|\n| download (gzip) | ${downloadSize().toFixed(2)} MB |`);
+  for (const [row, [label, , unit]] of rounds[0].entries()) {
+    const value = median(rounds.map((round) => round[row][1]));
+    console.log(`| ${label} | ${value.toFixed(unit === "s" ? 2 : 0)} ${unit} |`);
+  }
+  console.log();
 }
 await host.stop();

@@ -13,18 +13,19 @@ function definePrograms(spawn) {
     new Promise((resolve, reject) => {
       let waiting = { resolve, reject };
       let [at, fragment] = [0, 0];
-      const turn = (...events) =>
-        new Promise((resolve, reject) => {
-          waiting = { resolve, reject };
-          worker.send(JSON.stringify({ at, events }));
-        });
       const program = {
         progress: [],
         terminate: () => worker.terminate(),
+        /** Sends a request, and resolves to the reply, both as JSON. */
+        send: (json) =>
+          new Promise((resolve, reject) => {
+            waiting = { resolve, reject };
+            worker.send(json);
+          }),
         /** Takes the next turn, a second later. Resolves to its acts. */
         async next(...events) {
           at += 1e9;
-          return (await turn(...events)).acts;
+          return JSON.parse(await program.send(JSON.stringify({ at, events }))).acts;
         },
         /** Takes the first turn of a fragment. */
         run(code) {
@@ -34,9 +35,12 @@ function definePrograms(spawn) {
         },
       };
       const worker = spawn(language, {
-        onProgress: (...bytes) => program.progress.push(bytes),
+        onProgress(...bytes) {
+          program.progress.push(bytes);
+          program.downloadedAt = performance.now();
+        },
         onReady: () => waiting.resolve(program),
-        onReply: (json) => waiting.resolve(JSON.parse(json)),
+        onReply: (json) => waiting.resolve(json),
         onError: (text) => waiting.reject(new Error(text)),
       });
     });
@@ -46,7 +50,7 @@ function definePrograms(spawn) {
 export const PAGE = "sandbox.html";
 
 /** Returns a file of the built site, or of the page. For the option `read` of `startHost`. */
-export async function readWithPage(file) {
+export async function readWithPage(file, dist = DIST) {
   if (file === PAGE) {
     const head = `${POLICY}<link rel="icon" href="data:,"><script type="module" src="sandbox.js"></script>`;
     return Buffer.from(`<!doctype html>${head}<body>`);
@@ -54,7 +58,7 @@ export async function readWithPage(file) {
   if (file === "sandbox.js") {
     return Buffer.from(`import { spawn } from "./programs/sandbox.js"; (${definePrograms})(spawn);`);
   }
-  return readFile(join(DIST, file));
+  return readFile(join(dist, file));
 }
 
 /** Returns the text that acts have printed. */
