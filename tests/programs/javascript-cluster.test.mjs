@@ -42,3 +42,34 @@ for (const [client, buckets] of Object.entries(BUCKETS)) {
     assert.equal(await play(t, buckets), await play(t, buckets));
   });
 }
+
+test("errors from the cluster get a sentence about their cause, with both clients", async (t) => {
+  const scene = new Scene("empty");
+  t.after(() => scene.close());
+  const program = await scene.start("javascript");
+  const { stdout: own } = await scene.run(program, `nc.subscribe("mute");
+    const older = await require("nats").connect({ servers: nc.getServer() });
+    const current = { nc, js, jsm };
+    const version2 = { nc: older, js: older.jetstream(), jsm: await older.jetstreamManager() };
+    console.log(nc.info.server_name, older.info.server_name);`);
+
+  async function fails(call, sentence) {
+    for (const client of ["current", "version2"]) {
+      const { error, hint } = await scene.run(program, `await ${client}.${call}`);
+      assert.match(error?.text ?? "no error", /^.*\n {4}at line 1 of fragment \d+\n$/);
+      assert.match(hint?.text ?? error.text, sentence);
+    }
+  }
+
+  await fails('nc.request("nobody")', /no application is subscribed/);
+  await fails('nc.request("mute")', /^No answer came in time/);
+  await fails('js.publish("nobody")', /no stream/i);
+  await fails('jsm.streams.info("S")', /does not exist/);
+  for (const name of ["n1", "n2", "n3"].filter((name) => !own.includes(name))) {
+    await scene.command({ do: "enter", line: `fault crash ${name}` });
+  }
+  await scene.command({ do: "wait", ms: 15_000 });
+  await fails('jsm.streams.add({ name: "S" })', /being elected or too few/);
+  await scene.run(program, "await nc.close(); await older.close();");
+  await fails('nc.request("mute")', /^The connection has ended/);
+});

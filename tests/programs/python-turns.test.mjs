@@ -154,6 +154,8 @@ test("a script runs its event loop from anywhere, and nothing outlives it", asyn
 
   await runToEnd("nc = NATS()\nasyncio.run(nc.connect())");
   assert.equal((await runToEnd("await nc.flush()")).closed, 0, "the next fragment gets one that works");
+  await runToEnd("for task in asyncio.all_tasks(): task.cancel()");
+  assert.equal((await runToEnd("await nc.flush()")).opened.length, 1, "also after its tasks were cancelled");
 });
 
 test("time.sleep stops all tasks, and a program that polls lets time pass", async () => {
@@ -239,6 +241,8 @@ test("a traceback has the user's lines and none of ours", async () => {
 test("a task that fails in the background is reported at once", async () => {
   const { output } = await runToEnd("async def fail(): 1 / 0\nasyncio.create_task(fail())");
   assert.match(output, /^Task exception was never retrieved[^]*ZeroDivisionError/);
+  const late = await runToEnd("async def ask(): await nc.request('a')\nasyncio.create_task(ask())");
+  assert.match(late.output, /^Task exception was never retrieved[^]*in ask\n.*\n.*\n.*nats: timeout\n$/);
 });
 
 test("what a program lacks is named", async () => {

@@ -82,3 +82,29 @@ test("the corrected watcher sees the put, and waits in its loop", async () => {
   assert.deepEqual([done, stdout], [false, "changed db.host b'db-1'\n"]);
   assert.match(correction.split("\n")[waits.line - 1], /async for entry in watcher/);
 });
+
+// Last, because it leaves no cluster.
+test("an error from the cluster has only the user's line, and a sentence about its cause", async () => {
+  async function fails(code, name, sentence) {
+    const { error, hint } = await scene.run(program, code);
+    const [, place, shown, last, ...rest] = (error?.text ?? "").trim().split("\n");
+    assert.deepEqual([place?.includes("<fragment"), shown?.trim(), rest], [true, code, []], error?.text);
+    assert.match(last, new RegExp(`errors\\.${name}: `));
+    assert.match(hint.text, sentence);
+  }
+
+  const own = await outputOf(`await js.add_stream(name="S", subjects=["s"])
+pull = await js.pull_subscribe("s", "d")
+await nc.subscribe("mute")
+print(nc._server_info["server_name"])`);
+  await fails('await nc.request("nobody")', "NoRespondersError", /^No application/);
+  await fails('await nc.request("mute")', "TimeoutError", /^No reply/);
+  await fails('await js.publish("nobody")', "NoStreamResponseError", /^No stream/);
+  await fails('await js.publish("mute")', "TimeoutError", /^No answer/);
+  await fails("await pull.fetch(1, timeout=1)", "TimeoutError", /^No message/);
+  for (const name of ["n1", "n2", "n3"].filter((name) => !own.includes(name))) {
+    await scene.command({ do: "enter", line: `fault crash eu-west/${name}` });
+  }
+  await scene.command({ do: "wait", ms: 30_000 });
+  await fails('await js.add_stream(name="T")', "ServiceUnavailableError", /being elected/);
+});

@@ -13,7 +13,7 @@ export const HEADER_LINES = 1;
 const OLDER_METHODS = ["jetstream", "jetstreamManager"];
 
 /** Returns the name of a fragment in stack traces. */
-export const fileName = (fragment) => `fragment-${fragment}.js`;
+const fileName = (fragment) => `fragment-${fragment}.js`;
 
 /** Returns the syntax tree of a fragment. Throws Acorn's SyntaxError, which has `loc` and `pos`. */
 function parseFragment(code) {

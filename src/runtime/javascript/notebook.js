@@ -4,44 +4,21 @@
 import { CLIENTS, PROVIDERS, USUAL_IMPORTS } from "./clients.js";
 import { compile } from "./compile.js";
 import { describe, notePlace, placesOf } from "./errors.js";
+import { errorHint, idleHint, syntaxHint } from "./hints.js";
 
 /** What a specifier may have around the name of a package: a registry or `node:`, and a version. */
 const DECORATION = /^(node|npm|jsr):|(?<=.)@[^/]*$/g;
 const NO_NETWORK = "A program has no network. It reaches only the simulated cluster, with connect().";
 const OLDER_CLIENT = "This code is for the older package nats, so nc is a connection of that client.\n";
-const TYPESCRIPT = "If this is TypeScript, remove its types. Only JavaScript runs here.";
-/** The words with which only TypeScript begins a line. */
-const TYPESCRIPT_KEYWORDS = ["interface", "type", "enum"];
 
 /** Returns the end of a fragment that Acorn cannot parse, as the fields of the act `done`. */
 function syntaxFailure({ message, pos, loc: { line, column } }, code, fragment) {
   const text = code.split("\n")[line - 1] ?? "";
   const error = notePlace(new SyntaxError(message.replace(` (${line}:${column})`, "")), fragment, line);
-  const isTyped =
-    [":", "as ", "type "].some((mark) => code.startsWith(mark, pos)) ||
-    TYPESCRIPT_KEYWORDS.includes(text.trim().split(" ")[0]);
   return {
     error: { text: `${text}\n${" ".repeat(column)}^\n${describe(error)}\n`, line },
-    hint: isTyped ? { text: TYPESCRIPT } : undefined,
+    hint: syntaxHint(code, pos, text),
   };
-}
-
-/** Returns the hint for an error that a newcomer often meets. The older client has only a code for some. */
-function errorHint(error) {
-  if (error?.code === "ENOENT") {
-    return { text: `There is no file ${error.path}. Drop it on the page, or use the sample model.pkl.` };
-  }
-  if (error?.code === "503" || error?.cause?.name === "NoResponders") {
-    return { text: "Nothing listens on this subject. Create its stream, or start the one that replies." };
-  }
-  return undefined;
-}
-
-/** Returns the hint for code that defines a function and never calls it. */
-function idleHint({ name, parameters }, code) {
-  const text = `This code defines ${name}, but does not call it.`;
-  if (!parameters.every((parameter) => Object.hasOwn(PROVIDERS, parameter))) return { text };
-  return { text, correction: `${code.trimEnd()}\n\nawait ${name}(${parameters.join(", ")});\n` };
 }
 
 /** The variables and modules of a program. */

@@ -2,6 +2,8 @@
 
 import asyncio
 import contextvars
+import gc
+import weakref
 
 from . import lines
 
@@ -13,6 +15,17 @@ def thrown_with(error):
     """Returns the error that `Fragment.throw` has put into a cancellation, or None."""
     cause = error.args[0] if isinstance(error, asyncio.CancelledError) and error.args else None
     return cause if isinstance(cause, BaseException) else None
+
+
+def _has_unseen_error(task):
+    # Private to CPython, but `exception()` would count as seeing it.
+    return task is not None and task._log_traceback
+
+
+def _report_if_unseen(reference):
+    """Frees a failed task, at which asyncio logs its error. After a timeout, it is part of a cycle."""
+    if _has_unseen_error(reference()):
+        gc.collect()
 
 
 class Fragment:
@@ -36,7 +49,13 @@ class Fragment:
     def adopt(self, task):
         """Counts a task as its own until it is done."""
         self.tasks[task] = None
-        task.add_done_callback(self.tasks.pop)
+        task.add_done_callback(self._forget)
+
+    def _forget(self, task):
+        del self.tasks[task]
+        if _has_unseen_error(task):
+            # Those who wait for it come first.
+            task.get_loop().call_soon(_report_if_unseen, weakref.ref(task))
 
     async def block(self, future=None):
         """Waits until the future is done or the loop is stopped. Raises what `throw` is given."""

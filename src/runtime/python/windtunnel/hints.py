@@ -1,4 +1,4 @@
-"""The `error` and `hint` of a fragment: tracebacks without our frames, and sentences that help."""
+"""The `error` and `hint` of a fragment: short tracebacks, and sentences that help."""
 
 import ast
 import re
@@ -17,15 +17,33 @@ _ADVICE = {
         r"Nothing has defined \1 here. A fragment sees the globals of earlier ones, but not the variables"
         r" inside a function such as main().",
     r"FileNotFoundError: .*'(.+)'": r"There is no file \1. Drop it on the page, or use the sample model.pkl.",
-    r"NoStreamResponseError": "No stream answered. Create one for this subject, or wait for its leader.",
     r"BucketNotFoundError": "This bucket does not exist yet. Create it first.",
     r"^NotFoundError": "The stream, consumer or message does not exist. Create it first, or check its name.",
-    r"NoRespondersError": "No application is subscribed to this subject. Start the one that replies first.",
     r"'coroutine' object (has no attribute|is not)": "An await is missing: this is not the result yet.",
     r"can't start new thread": "There are no threads here. Use asyncio.create_task() instead.",
     r"asyncio.run\(\) cannot be called|event loop is already running":
         "The event loop is already running here. Use await instead.",
 }
+# The same for errors from the client. A pattern sees the error's class and the function that was called.
+_CLIENT_ADVICE = {
+    r"TimeoutError .*:(fetch|next_msg|updates)$":
+        "No message came in time, which is normal when there is none: catch the TimeoutError, and ask again.",
+    r"^TimeoutError /aio/client.py:request$":
+        "No reply came in time, usually because the application that replies is slow, down or cut off.",
+    r"TimeoutError ":
+        "No answer came in time, usually because a server is down or cut off, or a leader is being elected.",
+    r"NoRespondersError /aio/":
+        "No application is subscribed to this subject. Start the one that replies first.",
+    r"NoStreamResponseError|NoRespondersError":
+        "No stream answered: either none has this subject, or it has no leader now.",
+    r"ServiceUnavailableError":
+        "JetStream cannot answer now, usually because a leader is being elected or too few servers are up.",
+    r"NoServersError|ConnectionRefusedError": "No server could be reached: they are down or cut off.",
+    r"ConnectionClosedError|ConnectionDrainingError":
+        "The connection has ended, by close() or drain(), or because no server was reached for too long.",
+}
+# The errors that say what has happened in the cluster. Where the libraries noticed that helps nobody.
+_FROM_CLUSTER = ("nats.", "TimeoutError", "ConnectionRefusedError")
 _NO_ARGUMENTS = 'A program has no command line here. Set one in its first line: sys.argv += ["hello"]'
 _NO_VARIABLE = 'This environment variable is not set. Set it in the first line: os.environ[{}] = "..."'
 _NO_SHELL = "This line is for a shell, not for Python. Remove it: nats-py is already installed."
@@ -35,15 +53,34 @@ _PLAIN = str.maketrans("\u2018\u2019\u201c\u201d\u00a0", "''\"\" ", "\u200b")
 _DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
 
 
+def _shorten(report):
+    """Leaves only the user's part of an error from the cluster, and of the errors that have led to it."""
+    is_from_cluster = False
+    while report:
+        is_from_cluster = is_from_cluster or (report.exc_type_str or "").startswith(_FROM_CLUSTER)
+        earlier = report.__cause__ or report.__context__
+        if is_from_cluster:
+            report.stack[:] = [frame for frame in report.stack if not lines.is_library(frame.filename)]
+            if earlier and all(lines.is_library(frame.filename) for frame in earlier.stack):
+                report.__cause__ = report.__context__ = earlier = None
+        report = earlier
+
+
 def install():
-    """Leaves our frames out of all tracebacks, also those that the program prints or logs."""
+    """Shortens all tracebacks, also those that the program prints or logs. None has our frames."""
     warnings.filterwarnings("ignore", module=__package__)
     format_frame = traceback.StackSummary.format_frame_summary
+    format_report = traceback.TracebackException.format
 
     def format_unless_ours(self, frame, **options):
         return None if lines.is_ours(frame.filename) else format_frame(self, frame, **options)
 
+    def format_shortened(self, **options):
+        _shorten(self)
+        return format_report(self, **options)
+
     traceback.StackSummary.format_frame_summary = format_unless_ours
+    traceback.TracebackException.format = format_shortened
 
 
 def describe(error, fragment):
@@ -55,7 +92,7 @@ def describe(error, fragment):
     if isinstance(error, SystemExit):
         text = f"SystemExit: {error.code}\n"
     elif isinstance(error, ModuleNotFoundError):
-        text = f"ModuleNotFoundError: {str(error).splitlines()[0]}\n"
+        text = f"ModuleNotFoundError: {error}".splitlines()[0] + "\n"
     else:
         text = "".join(traceback.format_exception(error))
     return {"text": text, "line": own[-1] if own else None}
@@ -64,7 +101,8 @@ def describe(error, fragment):
 def for_error(error, fragment):
     """Returns the hint for the error that ended a fragment, or None."""
     last_line = f"{type(error).__name__}: {error}"
-    files = [frame.filename for frame in traceback.extract_tb(error.__traceback__)]
+    frames = traceback.extract_tb(error.__traceback__)
+    files = [frame.filename for frame in frames]
     if isinstance(error, SyntaxError):
         if _SHELL_LINE.match(error.text or ""):
             return {"text": _NO_SHELL, "correction": _SHELL_LINE.sub("", fragment.code)}
@@ -80,6 +118,10 @@ def for_error(error, fragment):
     for pattern, advice in _ADVICE.items():
         if match := re.search(pattern, last_line):
             return {"text": match.expand(advice)}
+    if call := lines.call_of_client(frames):
+        for pattern, advice in _CLIENT_ADVICE.items():
+            if re.search(pattern, f"{type(error).__name__} {call}"):
+                return {"text": advice}
     return None
 
 

@@ -10,6 +10,7 @@ import nats
 
 _OURS = os.path.dirname(__file__)
 _CLIENT = os.path.dirname(nats.__file__)
+_ASYNCIO = os.path.dirname(asyncio.__file__)
 
 # The number of each fragment, by the name of its file.
 _fragments = {}
@@ -28,6 +29,17 @@ def register(number, code):
 def is_ours(filename):
     """Returns whether a file belongs to this package."""
     return filename.startswith(_OURS)
+
+
+def is_library(filename):
+    """Returns whether a file belongs to this package, to the client or to asyncio."""
+    return filename.startswith((_OURS, _CLIENT, _ASYNCIO))
+
+
+def call_of_client(frames):
+    """Returns the client's outermost function in the frames of a traceback, as `/js/kv.py:get`, or None."""
+    own = (frame for frame in frames if frame.filename.startswith(_CLIENT))
+    return next((f"{frame.filename.removeprefix(_CLIENT)}:{frame.name}" for frame in own), None)
 
 
 def _line_of(frame):

@@ -82,8 +82,17 @@ def _imported(name, source):
 
 
 def _has_died(value):
-    """Returns whether a value is a client that has ended with its script, without being closed."""
+    """Returns whether a value is a client whose tasks were cancelled, as at the end of a script."""
     return isinstance(value, nats.NATS) and value.is_connected and value._reading_task.done()
+
+
+def _is_lost(connecting):
+    """Returns whether a task that connects has failed, or its connection has ended."""
+    if not connecting.done():
+        return False
+    if connecting.cancelled() or connecting.exception():
+        return True
+    return connecting.result().is_closed or _has_died(connecting.result())
 
 
 class Prelude:
@@ -117,8 +126,7 @@ class Prelude:
         own = self._variables.get("nc")
         if isinstance(own, nats.NATS) and own.is_connected and not _has_died(own):
             return own
-        task = self._connecting
-        if not task or (task.done() and (task.exception() or task.result().is_closed)):
+        if not self._connecting or _is_lost(self._connecting):
             # In a context of its own, so that it does not end with the fragment.
             self._connecting = asyncio.create_task(nats.connect(_URL), context=contextvars.Context())
         return await asyncio.shield(self._connecting)

@@ -3,6 +3,7 @@
 import asyncio
 import builtins
 import contextvars
+import gc
 import inspect
 import os
 import random
@@ -34,6 +35,8 @@ class Program:
         self._rewriter = rewrite.Rewriter()
         # The fragments that have not ended, oldest first.
         self._running = []
+        # What is loaded by now stays, so collections need not look at it.
+        gc.freeze()
 
     def turn(self, events):
         """Takes the events of a request and runs until everything waits. Returns `until` and `waits`."""
