@@ -3,7 +3,7 @@
 
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { pythonFiles } from "./python-runtime.mjs";
@@ -101,18 +101,28 @@ async function makeFiles() {
   return files.set("LICENSES.txt", [preface, ...[...packages].sort().map(licenceOf)].join("\n"));
 }
 
+/** Puts the folder into the cache in one step, because a test may be making it too. Removes older ones. */
+async function makeFolder(folder) {
+  const files = await makeFiles();
+  const draft = fs.mkdtempSync(join(CACHE, "draft-"));
+  for (const [name, bytes] of files) {
+    fs.mkdirSync(dirname(join(draft, "programs", name)), { recursive: true });
+    fs.writeFileSync(join(draft, "programs", name), bytes);
+  }
+  try {
+    fs.renameSync(join(draft, "programs"), folder);
+  } catch (error) {
+    if (!fs.existsSync(folder)) throw error;
+  }
+  const older = fs.readdirSync(CACHE).filter((name) => name.startsWith("site") && name !== basename(folder));
+  for (const name of [basename(draft), ...older]) {
+    fs.rmSync(join(CACHE, name), { recursive: true, force: true });
+  }
+}
+
 const [site] = process.argv.slice(2);
-const [folder, stampFile] = [join(CACHE, "site"), join(CACHE, "site.stamp")];
 const sources = SOURCES.flatMap((source) => filesAt(join(ROOT, source)));
 const stamp = digest(sources.map((path) => path + digest(fs.readFileSync(path), "hex")).join(), "hex");
-
-if (!fs.existsSync(stampFile) || fs.readFileSync(stampFile, "utf8") !== stamp) {
-  const files = await makeFiles();
-  for (const path of [stampFile, folder]) fs.rmSync(path, { recursive: true, force: true });
-  for (const [name, bytes] of files) {
-    fs.mkdirSync(dirname(join(folder, name)), { recursive: true });
-    fs.writeFileSync(join(folder, name), bytes);
-  }
-  fs.writeFileSync(stampFile, stamp);
-}
+const folder = join(CACHE, `site-${stamp.slice(0, 16)}`);
+if (!fs.existsSync(folder)) await makeFolder(folder);
 fs.cpSync(folder, join(site, "programs"), { recursive: true });

@@ -1,14 +1,23 @@
-// The page's Python samples run as fragments against the engine, one of each kind of call. `lesson programs`
-// has written them to the file $SNIPPETS. tests/clients/python/snippets.py runs them on the real server; here
-// it runs in Pyodide, and makes what each sample expects to find.
+// The page's samples run in Chromium's sandbox against the engine, in Python and JavaScript, one of each kind
+// of call. `lesson programs` has written them to the file $SNIPPETS and the folder node beside it.
+// tests/clients/python/snippets.py runs them on the real server; here it runs in Pyodide, and makes what each
+// sample expects to find.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
+import { openSandbox } from "./support/chromium.mjs";
 import { Scene } from "./support/scene.mjs";
 
-/** The sample that runs until it is stopped. */
-const ENDLESS = "Subscribe";
+/** For each language: the code of a sample, and the samples that wait for messages. */
+const LANGUAGES = {
+  python: { codeOf: (sample) => sample.python, waiting: ["Subscribe"] },
+  javascript: {
+    codeOf: ({ number }) => readFileSync(join(dirname(process.env.SNIPPETS), `node/p${number}.mjs`), "utf8"),
+    waiting: ["Subscribe", "Watch keys", "Watch objects"],
+  },
+};
 
 const PREPARE = `
 wanted = kind, names = snippets.parse(sample["shows"])
@@ -16,8 +25,7 @@ for info in await js.streams_info():
     await js.delete_stream(info.config.name)
 await snippets.set_up(nc, js, sample, wanted)
 if kind == "Object":
-    await (await js.object_store(names["store"])).put(names["name"], b"small")
-    Path(names["name"]).write_bytes(b"small")`;
+    await (await js.object_store(names["store"])).put(names["name"], b"small")`;
 
 /** Leaves out the objects of lessons, which are large. PREPARE puts a small one in their place. */
 function withoutObjects(_key, value) {
@@ -29,37 +37,48 @@ const size = (sample) => JSON.stringify(sample).length;
 // The last of each title counts: the one with the least to prepare.
 const samples = new Map(snippets.sort((a, b) => size(b) - size(a)).map((sample) => [sample.title, sample]));
 
-const scene = new Scene("empty");
-let program;
+let sandbox, scene;
+/** The one program of each language. */
+const programs = {};
 
-async function runToEnd(code) {
-  const { done, error } = await scene.run(program, code);
+async function runToEnd(language, code) {
+  const { done, error } = await scene.run(programs[language], code);
   assert.ifError(error?.text);
   assert.ok(done, "it ends");
 }
 
+/** Runs a sample that waits for messages. A subscriber gets one. */
+async function runAndStop(language, code) {
+  const program = programs[language];
+  assert.equal((await scene.run(program, code, 1000)).done, false);
+  const subject = code.match(/subscribe\(\s*"(.*?)"/)?.[1].replace(/[*>]/g, "x");
+  if (subject) await runToEnd("python", `await nc.publish("${subject}", b"something new")`);
+  const { stdout, stderr, fragments } = await scene.look(program);
+  assert.equal(stderr, "");
+  if (subject) assert.match(stdout, /something new/);
+  // It may have wanted only one message.
+  if (!fragments.at(-1).done) await scene.command({ do: "stop", program });
+}
+
 before(async () => {
+  sandbox = await openSandbox();
+  scene = new Scene("empty", sandbox.startWorker);
   for (const name of ["snippets.py", "notes.py", "ports.py"]) {
     const text = readFileSync(new URL(`../clients/python/${name}`, import.meta.url), "utf8");
     await scene.command({ do: "file", name, text });
   }
-  program = await scene.start("python");
-  await runToEnd("import snippets\nawait nc.subscribe('svc.>', cb=snippets.answer)");
+  for (const language of Object.keys(LANGUAGES)) programs[language] = await scene.start(language);
+  await runToEnd("python", "import snippets\nawait nc.subscribe('svc.>', cb=snippets.answer)");
 });
-after(() => scene.close());
+after(() => Promise.resolve(scene?.close()).finally(sandbox?.close));
 
 for (const [title, sample] of samples) {
-  if (title === ENDLESS) continue;
-  test(`${title} (${sample.at})`, async () => {
-    await runToEnd(`sample = json.loads(${JSON.stringify(JSON.stringify(sample))})${PREPARE}`);
-    await runToEnd(sample.python);
-  });
+  for (const [language, { codeOf, waiting }] of Object.entries(LANGUAGES)) {
+    test(`${language}: ${title} (${sample.at})`, async () => {
+      await runToEnd("python", `sample = json.loads(${JSON.stringify(JSON.stringify(sample))})${PREPARE}`);
+      const [, file] = sample.shows.match(/^Object .*name: "(.*?)"/) ?? [];
+      if (file) await scene.command({ do: "file", name: file, text: "small" });
+      await (waiting.includes(title) ? runAndStop : runToEnd)(language, codeOf(sample));
+    });
+  }
 }
-
-test(ENDLESS, async () => {
-  const { python } = samples.get(ENDLESS);
-  assert.equal((await scene.run(program, python, 0)).done, false);
-  const subject = python.match(/subscribe\(\s*"(.*?)"/)[1].replace(/[*>]/g, "x");
-  const { stdout } = await scene.run(program, `await nc.publish("${subject}", b"something new")`);
-  assert.match(stdout, /something new/);
-});

@@ -13,8 +13,11 @@ export class Scene {
   #engine;
   #lines;
   #workers = new Map();
+  #startWorker;
 
-  constructor(name) {
+  /** `start(language)` starts a worker, as `startWorker` does under Node. */
+  constructor(name, start = startWorker) {
+    this.#startWorker = start;
     assert.ok(process.env.PROGRAM, "PROGRAM must be the path of the built example `program`");
     this.#engine = spawn(process.env.PROGRAM, [name], { stdio: ["pipe", "pipe", "inherit"] });
     this.#lines = createInterface(this.#engine.stdout)[Symbol.asyncIterator]();
@@ -36,7 +39,7 @@ export class Scene {
   async #serve({ command, worker, language, json }) {
     const thread = this.#workers.get(worker);
     if (command === "send") return [{ do: "reply", worker, json: await thread.send(json) }];
-    if (command === "spawn") this.#workers.set(worker, await startWorker(language));
+    if (command === "spawn") this.#workers.set(worker, await this.#startWorker(language));
     else await thread?.terminate();
     return [];
   }

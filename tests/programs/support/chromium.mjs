@@ -1,0 +1,29 @@
+// Runs the runtimes of src/runtime in their real sandbox, in Chromium. That needs no build of the page.
+
+import { execFileSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { launch } from "../../e2e/support/browser.mjs";
+import { folderWith } from "../../e2e/support/course.mjs";
+import { startHost } from "../../e2e/support/host.mjs";
+import { PAGE, readWithPage } from "../../e2e/support/sandbox.mjs";
+
+const BUILD = fileURLToPath(new URL("../../../xtask/programs.mjs", import.meta.url));
+
+/** Opens a page. Resolves to its `startWorker(language)`, which is like that of worker.mjs, and `close()`. */
+export async function openSandbox() {
+  const site = folderWith({});
+  execFileSync(process.execPath, [BUILD, site]);
+  const [host, browser] = [await startHost({ read: (file) => readWithPage(file, site) }), await launch()];
+  const page = await browser.newPage();
+  await page.goto(host.url + PAGE);
+
+  async function startWorker(language) {
+    const worker = await page.evaluateHandle((language) => start(language), language);
+    return {
+      send: (json) => worker.evaluate((worker, json) => worker.send(json), json),
+      terminate: () => worker.evaluate((worker) => worker.terminate()),
+    };
+  }
+
+  return { startWorker, close: () => Promise.all([browser.close(), host.stop()]) };
+}
