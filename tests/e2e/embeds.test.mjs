@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 import { accessibilityFindings, launch, newPage, started } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
 import { add, button, clock, drawn, enter, openTab, output, rest } from "./support/page.mjs";
+import { printed, runCode } from "./support/program.mjs";
 import { eventually } from "./support/wait.mjs";
 
 const LESSON = "3-a-worker-dies";
@@ -46,8 +47,10 @@ after(async () => {
 });
 
 /** Tests a course page with a strict policy. `expected` matches the problems that the test provokes. */
-function inCourse(name, body, act, { expected = /^$/, sameOrigin, ...options } = {}) {
+function inCourse(name, body, act, { expected = /^$/, sameOrigin, otherSite, ...options } = {}) {
   test(name, async () => {
+    // Another port is another origin, but the same site.
+    const origin = otherSite ? course.origin.replace("127.0.0.1", "localhost") : course.origin;
     const policy = `default-src 'self'; img-src data:; script-src ${site.origin}; frame-src ${site.origin}`;
     pages["/course.html"] = `<!doctype html><html lang="en"><title>A course</title>
       <meta http-equiv="Content-Security-Policy" content="${policy}"><link rel="icon" href="data:,">
@@ -65,9 +68,9 @@ function inCourse(name, body, act, { expected = /^$/, sameOrigin, ...options } =
       }
     });
     try {
-      await page.goto(`${(sameOrigin ? site : course).origin}/course.html`);
+      await page.goto(`${sameOrigin ? site.origin : origin}/course.html`);
       await act(page);
-      const isOwn = (problem) => problem.startsWith(`foreign request: ${course.origin}/`);
+      const isOwn = (problem) => problem.startsWith(`foreign request: ${origin}/`);
       assert.deepEqual(problems.filter((problem) => !isOwn(problem) && !expected.test(problem)), []);
     } finally {
       await close();
@@ -345,6 +348,14 @@ inCourse("a sandboxed frame works, and shows the links that it cannot follow",
     await dialog.getByText("blocks downloads").waitFor();
     await button(dialog, "Close").click();
   }, { expected: /allow-popups|allow-downloads/ });
+
+inCourse("Python runs in a sandboxed frame on another site",
+  () => iframe("scene-empty.html?embed=1&start=auto&tab=program", SANDBOX), async (page) => {
+    const frame = await frameIn(page, "iframe");
+    await started(frame);
+    await runCode(frame, 'print("streams:", await js.streams_info())');
+    await printed(frame).getByText("streams: []").waitFor();
+  }, { otherSite: true });
 
 // On the same origin, because Chromium by itself stops the animation frames of other origins.
 inCourse("a frame plays, pauses and steps, and stands still off the screen",

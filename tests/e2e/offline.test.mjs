@@ -53,11 +53,12 @@ test("lessons, scenes and demonstrations work after one visit, and pictures once
 });
 
 /** Runs in the page: loads the editor, starts a worker, and returns what a program prints in it. */
-async function runProgram() {
+async function runProgram(language) {
   const [{ spawn }] = await Promise.all([import("./programs/sandbox.js"), import("./programs/editor.js")]);
-  const events = [{ event: "run", fragment: 1, code: "console.log(6 * 7)" }];
+  const code = { javascript: "console.log(6 * 7)", python: "print(6 * 7)" }[language];
+  const events = [{ event: "run", fragment: 1, code }];
   const reply = await new Promise((onReply, onError) => {
-    spawn("javascript", { onReply, onError }).send(JSON.stringify({ at: 0, events }));
+    spawn(language, { onReply, onError }).send(JSON.stringify({ at: 0, events }));
   });
   return JSON.parse(reply).acts[0].text;
 }
@@ -67,8 +68,9 @@ test("the runtime of a language is fetched only when it is used, and then works 
   const servedBelow = (folder) => host.served.filter(({ file }) => file.startsWith(folder));
   await started(page);
   assert.deepEqual(servedBelow("programs/"), []);
-  assert.equal(await page.evaluate(runProgram), "42\n");
+  assert.equal(await page.evaluate(runProgram, "javascript"), "42\n");
   assert.deepEqual(servedBelow("programs/python/"), []);
+  assert.equal(await page.evaluate(runProgram, "python"), "42\n");
   // The service worker keeps a file after it has answered with it.
   const isKept = ({ file }) =>
     page.evaluate((url) => caches.match(url, { ignoreSearch: true }).then(Boolean), file);
@@ -77,7 +79,9 @@ test("the runtime of a language is fetched only when it is used, and then works 
 
   await page.reload();
   await started(page);
-  assert.equal(await page.evaluate(runProgram), "42\n");
+  for (const language of ["javascript", "python"]) {
+    assert.equal(await page.evaluate(runProgram, language), "42\n");
+  }
   assertClean(problems);
 });
 

@@ -17,13 +17,20 @@ const ownSite = ownSites({ before, after });
 const EMPTY = "scene-empty.html?tab=program";
 const example = (name) => readFileSync(new URL(`../programs/examples/${name}.py`, import.meta.url), "utf8");
 
-/** It uses the clock and random numbers, and the client's names for inboxes are random too. */
-const COUNTING = `const kv = await new Kvm(nc).create("counts");
+/** Programs by their names. They use the clock and random numbers, as the clients do for their inboxes. */
+const COUNTING = {
+  "js-1": ["javascript", `const kv = await new Kvm(nc).create("counts");
 for (const word of ["one", "two"]) {
   await kv.put(word, \`\${Math.random()} \${Date.now()}\`);
   console.log(word);
   await new Promise((resolve) => setTimeout(resolve, 500));
-}`;
+}`],
+  "python-1": ["python", `kv = await js.create_key_value(bucket="counts")
+for word in ["one", "two"]:
+    await kv.put(word, f"{random.random()} {datetime.now()} {uuid.uuid4()} {set(word)}".encode())
+    print(word)
+    await asyncio.sleep(0.5)`],
+};
 
 async function open(t, address, hostOptions) {
   const site = await ownSite(t, hostOptions, { reducedMotion: "reduce" });
@@ -32,7 +39,7 @@ async function open(t, address, hostOptions) {
   return site;
 }
 
-test("the programs of an article end as on the real server, and a printed mistake is corrected", async (t) => {
+test("the programs of an article end as on the real server, and a mistake is corrected", async (t) => {
   const { page, problems } = await open(t, "scene-empty-regions.html?tab=program");
   await page.getByLabel("Runs in").selectOption("eu-west");
   // All in one program, because Python takes seconds to start.
@@ -88,7 +95,7 @@ test("a sample runs in both languages, and nothing is loaded for programs before
 });
 
 /** Runs code in Firefox, and returns the checksum of the run. */
-async function checksumInFirefox(address, text) {
+async function checksumInFirefox(address, language, text) {
   const browser = await puppeteer.launch({
     browser: "firefox",
     executablePath: process.env.FIREFOX,
@@ -101,7 +108,7 @@ async function checksumInFirefox(address, text) {
     page.setDefaultTimeout(PATIENCE);
     await page.goto(address);
     await page.waitForSelector("html[data-started]");
-    await page.select('[aria-label="Runs as"]', "javascript");
+    await page.select('[aria-label="Runs as"]', language);
     const content = await page.waitForSelector('[data-testid="editor"] >>> .cm-content');
     await content.focus();
     await content.evaluate((_, text) => document.execCommand("insertText", false, text), text);
@@ -116,27 +123,29 @@ async function checksumInFirefox(address, text) {
   }
 }
 
-test("output follows the timeline, and a run is the same again, after stepping back and in Firefox", async (t) => {
-  const run = async () => {
-    const site = await open(t, EMPTY);
-    await runCode(site.page, COUNTING);
-    await ends(site.page, "js-1 has finished");
-    return { ...site, checksum: (await status(site.page)).checksum };
-  };
-  const { page, host, problems, checksum } = await run();
-  assert.match(await printed(page).textContent(), /one\ntwo\n/);
-  for (let hops = 0; (await printed(page).textContent()).includes("two\n"); hops += 1) {
-    assert.ok(hops < 30, "the last line is a few hops back");
-    await hopBack(page);
-  }
-  assert.match(await printed(page).textContent(), /one\n/);
-  assert.match(await state(page).innerText(), /js-1 is running/);
-  await toEnd(page);
-  assert.equal((await status(page)).checksum, checksum);
-  assert.equal((await run()).checksum, checksum);
-  assert.equal(await checksumInFirefox(host.url + EMPTY, COUNTING), checksum);
-  assertClean(problems);
-});
+for (const [name, [language, text]] of Object.entries(COUNTING)) {
+  test(`a run of ${language} is the same again, after stepping back and in Firefox`, async (t) => {
+    const run = async () => {
+      const site = await open(t, EMPTY);
+      await runCode(site.page, text);
+      await ends(site.page, `${name} has finished`);
+      return { ...site, checksum: (await status(site.page)).checksum };
+    };
+    const { page, host, problems, checksum } = await run();
+    assert.match(await printed(page).textContent(), /one\ntwo\n/);
+    for (let hops = 0; (await printed(page).textContent()).includes("two\n"); hops += 1) {
+      assert.ok(hops < 30, "the last line is a few hops back");
+      await hopBack(page);
+    }
+    assert.match(await printed(page).textContent(), /one\n/);
+    assert.match(await state(page).innerText(), new RegExp(`${name} is running`));
+    await toEnd(page);
+    assert.equal((await status(page)).checksum, checksum);
+    assert.equal((await run()).checksum, checksum);
+    assert.equal(await checksumInFirefox(host.url + EMPTY, language, text), checksum);
+    assertClean(problems);
+  });
+}
 
 test("an endless loop is noticed and stopped, and its code outlives a reload", async (t) => {
   const { page, problems } = await open(t, EMPTY);

@@ -11,6 +11,7 @@ import { fileURLToPath } from "node:url";
 import { accessibilityFindings, launch } from "./support/browser.mjs";
 import { TEMPLATE, atStep, coursePage, example, folderWith, learn, start, visit } from "./support/course.mjs";
 import { DIST, startHost } from "./support/host.mjs";
+import { control, editor } from "./support/program.mjs";
 
 /** `cargo xtask test` names its own program, so that this test need not wait for a compiler. */
 const XTASK = process.env.XTASK ?? fileURLToPath(new URL("../../target/debug/xtask", import.meta.url));
@@ -20,6 +21,14 @@ const PLATFORM = coursePage(`
   <iframe name="sco" title="The lesson" width="700" height="520"></iframe>`);
 
 let folder, platform, browser;
+
+/** Runs xtask with these arguments, which make the package `name`.zip, and unpacks that. */
+function pack(name, words) {
+  const options = { cwd: folder, env: { ...process.env, DIST: resolve(DIST) } };
+  execFileSync(XTASK, words, options);
+  execFileSync(process.env.PYTHON ?? "python3", ["-m", "zipfile", "-e", `${name}.zip`, name], options);
+}
+
 before(async () => {
   folder = folderWith({
     "my-lesson.md": TEMPLATE,
@@ -29,9 +38,7 @@ before(async () => {
   });
   const [cargo, xtask, ...words] = example("scorm").match(/"[^"]*"|\S+/g);
   assert.deepEqual([cargo, xtask], ["cargo", "xtask"]);
-  const options = { cwd: folder, env: { ...process.env, DIST: resolve(DIST) } };
-  execFileSync(XTASK, words.map((word) => word.replaceAll('"', "")), options);
-  execFileSync(process.env.PYTHON ?? "python3", ["-m", "zipfile", "-e", "course.zip", "course"], options);
+  pack("course", words.map((word) => word.replaceAll('"', "")));
   platform = await startHost({ dist: folder, cors: false });
   browser = await launch();
 });
@@ -53,15 +60,15 @@ async function enrol(page) {
 }
 
 /** Begins a session with the learner's record so far. Returns the lesson's frame. */
-async function begin(page, { href }, cmi = {}) {
+async function begin(page, { href, course = "course" }, cmi = {}) {
   const loaded = page.waitForEvent("framenavigated", (frame) => frame.url().includes("embed=1"));
   await page.evaluate(([href, cmi]) => {
     globalThis.API = new Scorm12API({ logLevel: 4 });
     API.loadFromJSON({ cmi });
     API.on("LMSCommit", () => (globalThis.committed = API.renderCMIToJSONObject().cmi));
     globalThis.committed = undefined;
-    frames.sco.location.replace(`course/${href}`);
-  }, [href, cmi]);
+    frames.sco.location.replace(href);
+  }, [`${course}/${href}`, cmi]);
   return loaded;
 }
 
@@ -89,7 +96,8 @@ test("the manifest lists the lessons and every file, and none is there without n
       .filter((path) => statSync(join(folder, "course", path)).isFile())
       .map((path) => path.replaceAll("\\", "/"));
     assert.deepEqual([...files, "imsmanifest.xml"].sort(), packed.sort());
-    assert.deepEqual(packed.filter((path) => /service-worker|stills|demo|scene|lesson-[^3]/.test(path)), []);
+    const needless = /service-worker|stills|demo|scene|lesson-[^3]|programs/;
+    assert.deepEqual(packed.filter((path) => needless.test(path)), []);
   }));
 
 test("a learner leaves, comes back at the same step, and is scored for both sessions", () =>
@@ -142,6 +150,17 @@ test("an author's lesson keeps its step when its state no longer fits, and stays
     await frame.getByRole("heading", { name: "My first lesson" }).waitFor();
     await frame.waitForLoadState();
     assert.equal(await leave(page), undefined, "a preview records nothing");
+  }));
+
+test("a lesson with a program brings Python, and runs it", () =>
+  visit(browser, [platform], async (page) => {
+    pack("repair", ["scorm", "24-repair-a-counter", "--output", "repair.zip"]);
+    await page.goto(platform.url);
+    const lesson = { course: "repair", href: "launch-1.html" };
+    const frame = await begin(page, lesson, { core: { lesson_location: "3" } });
+    await editor(frame).getByText("print the ticket").waitFor();
+    await control(frame, "Run").click();
+    await frame.getByTestId("test-result").getByText("20 tickets were sold").waitFor();
   }));
 
 test("without a platform, the lesson plays and says that nothing is saved", () =>
