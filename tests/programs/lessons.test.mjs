@@ -8,18 +8,30 @@ import { Scene } from "./support/scene.mjs";
 
 const FOLDER = fileURLToPath(new URL("../../lessons/", import.meta.url));
 
+const UPDATE = ['put("sold", str(sold).encode())', 'update("sold", str(sold).encode(), last=entry.revision)'];
+const withId = (code, id) => code.replace('b"20")', `b"20", headers={"Nats-Msg-Id": ${id}})`);
+
 /** For each lesson: the verdict on its own code, on doing nothing, and on wrong answers made of that code. */
 const EXPECTED = {
   "24-repair-a-counter.md": {
-    start: /^20 tickets were sold, but the counter says 1\d\.$/,
-    nothing: /the counter says 10\.$/,
-    wrong: [[(code) => `await asyncio.sleep(5)\n${code}`, /right by luck.*: 10\.$/]],
+    start: /^The two sellers sell 20 tickets, but the counter says 1\d\.$/,
+    nothing: /counted no ticket/,
+    wrong: [
+      // Updates without a second try, even after a wait.
+      [(code) => `await asyncio.sleep(5)\n${code.replace(...UPDATE)}`, /ended with an error/],
+      // The rival begins with the first ticket.
+      [(code) => `${code}    await asyncio.sleep(0 if ticket else 4)`, /right by luck.*: 10\.$/],
+      [(code) => `${code.replace(...UPDATE)}    await asyncio.sleep(0 if ticket else 4)`, /waited until/],
+    ],
   },
   "25-repair-a-worker.md": {
     start: /holds 3 payments/,
-    nothing: /Orders with a payment: 0\.$/,
-    // The ack comes before the work.
-    wrong: [[(code) => code.replace(/( +order =.*?)( +await task\.ack\(\)\n)/s, "$2$1"), /a payment: 1\.$/]],
+    nothing: /took no order/,
+    wrong: [
+      [(code) => code.replace(/( +await js\.publish.*\n)( +await task\.ack\(\)\n)/, "$2$1"), /Acknowledge last/],
+      [(code) => withId(code, '"payment"'), /an ID of its own/],
+      [(code) => `import time\n${withId(code, "str(time.time())")}`, /the same ID as the first/],
+    ],
   },
 };
 
@@ -41,7 +53,7 @@ for (const file of readdirSync(FOLDER)) {
     const wrong = expected.wrong.map(([change, why]) => [change(start), why]);
     for (const [code, why] of [[start, expected.start], ["pass", expected.nothing], ...wrong]) {
       const result = await judge(scene, code);
-      assert.match(result.failed ?? JSON.stringify(result), why);
+      assert.match(result.failed ?? JSON.stringify(result), why, code + JSON.stringify(result));
     }
     const result = await judge(scene, solution);
     assert.ok(result.passed, JSON.stringify(result));
