@@ -166,7 +166,7 @@ fn look(player: &mut Player) -> Value {
 fn test(state: &TestState) -> Value {
     let text = |words: &[WordsView]| words.iter().map(|one| one.text.as_str()).collect::<String>();
     match state {
-        TestState::None | TestState::Running => json!({}),
+        TestState::None | TestState::Running(_) => json!({}),
         TestState::Failed(why) => json!({ "failed": text(why) }),
         TestState::Passed(why) => json!({ "passed": text(why) }),
     }

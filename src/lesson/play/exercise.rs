@@ -85,6 +85,12 @@ impl ExerciseRun {
         self.judgement.as_ref()
     }
 
+    /// Returns the percentage of its time that has passed at a moment.
+    pub fn percent_at(&self, now: Time) -> u64 {
+        let left = self.end.since(now).as_nanos() * 100 / self.exercise.lasts.as_nanos().max(1);
+        100_u64.saturating_sub(left)
+    }
+
     /// Returns the next time at which to poll it even if nothing happens before; none once it is over.
     pub fn wakes_at(&self) -> Option<Time> {
         self.judgement.is_none().then(|| self.play.wakes.unwrap_or(self.end))

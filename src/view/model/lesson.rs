@@ -252,8 +252,8 @@ pub enum TestState {
     /// There is no test.
     #[default]
     None,
-    /// It runs, or is being shown.
-    Running,
+    /// It runs or is being shown, and this percentage of its time has passed.
+    Running(u64),
     /// The program has failed it, for this reason.
     Failed(Vec<WordsView>),
     /// The program has passed it.

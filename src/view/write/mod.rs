@@ -4,6 +4,7 @@ pub mod guide;
 
 use serde::{Deserialize, Serialize};
 
+use crate::lesson::Lesson;
 use crate::lesson::third_party::{TEMPLATE, Verdict};
 
 /// The number of earlier drafts that are kept.
@@ -90,6 +91,10 @@ pub fn step_at(verdict: &Verdict, text: &str, caret: u32) -> Option<usize> {
 /// Returns the result of a review in a sentence or two.
 pub fn summary(verdict: &Verdict) -> String {
     let errors = match verdict.errors().count() {
+        0 if verdict.lesson.as_deref().is_ok_and(has_exercise) => {
+            return "✓ No errors. Your code was not run: try it and your solution in the preview."
+                .to_owned();
+        }
         0 => return "✓ No errors. The lesson plays to its end.".to_owned(),
         1 => "1 error".to_owned(),
         count => format!("{count} errors"),
@@ -100,6 +105,10 @@ pub fn summary(verdict: &Verdict) -> String {
             format!("{errors}. The lesson cannot be played, so the preview is not up to date.")
         }
     }
+}
+
+fn has_exercise(lesson: &Lesson) -> bool {
+    lesson.steps.iter().flat_map(|step| &step.items).any(|item| item.part.exercise().is_some())
 }
 
 #[cfg(test)]

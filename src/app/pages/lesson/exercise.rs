@@ -1,5 +1,7 @@
 //! A task that is done in the tab *Program*, with the result of its test.
 
+use std::mem::discriminant;
+
 use leptos::prelude::*;
 
 use crate::view::model::lesson::{GoalView, TestState};
@@ -20,14 +22,22 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
         model.lesson.as_ref().map(|view| view.test.clone()).unwrap_or_default()
     });
     let has_passed = move || matches!(*state.read(), TestState::Passed(_));
-    let verdict = move || match state.get() {
+    let percent = move || match *state.read() {
+        TestState::Running(percent) => Some(percent),
+        _ => None,
+    };
+    // Progress alone must not scroll the text, nor make a screen reader repeat it.
+    let kind = Memo::new(move |_| discriminant(&*state.read()));
+    let verdict = move || match kind.with(|_| state.get_untracked()) {
         TestState::None => ().into_any(),
-        TestState::Running => "The test is running.".into_any(),
+        TestState::Running(_) => "The test is running.".into_any(),
         TestState::Failed(why) => view! { <b>"Not yet. "</b>{words(player, why)} }.into_any(),
-        TestState::Passed(why) => view! { <b>"Passed. "</b>{words(player, why)} }.into_any(),
+        TestState::Passed(why) => {
+            view! { <b class="goal__passed">"✓ Passed. "</b>{words(player, why)} }.into_any()
+        }
     };
     Effect::new(move |_| {
-        if *state.read() != TestState::None {
+        if kind.get() != discriminant(&TestState::None) {
             request_animation_frame(|| _ = show_open_part());
         }
     });
@@ -53,9 +63,10 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
     let skip = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::DoIt));
     view! {
         <div class="sheet goal" class:open=!reached role="group" aria-label="Your turn" data-testid="goal">
-            <p class="your-turn">{if reached { "Done" } else { "Your turn" }}</p>
+            <p class="your-turn">{move || if reached || has_passed() { "Done" } else { "Your turn" }}</p>
             <h3>{words(player, task)}</h3>
             <p class="goal__missed" role="status" data-testid="test-result">{verdict}</p>
+            <progress max="100" value=percent hidden=move || percent().is_none() aria-label="The test"></progress>
             <div class="goal__help goal__help--wraps">
                 <button type="button" class="btn pri" hidden=is_in_view on:click=move |_| open(None)>
                     "Open the code"

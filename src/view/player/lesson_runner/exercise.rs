@@ -53,6 +53,12 @@ impl LessonRunner {
         self.test.as_ref().filter(|test| test.is_shown)?.run.judgement()
     }
 
+    /// Returns whether the cursor is where the test has ended.
+    pub(crate) fn is_at_end_of_test(&self, timeline: &Timeline) -> bool {
+        let here = (timeline.branch(), timeline.world().position());
+        self.test.as_ref().is_some_and(|test| test.is_shown && (test.branch, test.reached) == here)
+    }
+
     /// Lets the test see this moment, and returns its inputs, if it has any.
     pub(super) fn poll_test(&mut self, timeline: &Timeline) -> Option<Vec<Input>> {
         let test = self.test.as_mut().filter(|test| test.branch == timeline.branch())?;

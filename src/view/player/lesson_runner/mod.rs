@@ -196,9 +196,9 @@ impl LessonRunner {
     /// Returns the lesson panel.
     pub(super) fn view(&self, timeline: &Timeline) -> Option<Arc<LessonView>> {
         let active = self.active.as_ref()?;
-        let is_test = self.test_here(timeline).is_some();
+        let test = self.test_here(timeline);
         let mut view =
-            panel(&active.play, timeline.world(), !self.is_on_branch(timeline) && !is_test);
+            panel(&active.play, timeline.world(), !self.is_on_branch(timeline) && test.is_none());
         match self.judgement() {
             Some(judgement) => {
                 view.test = test_result(&active.play, timeline.world(), judgement);
@@ -206,8 +206,10 @@ impl LessonRunner {
                     view.next = NextStep::Next;
                 }
             }
-            None if is_test => view.test = TestState::Running,
-            None => {}
+            None => {
+                let percent = test.map(|test| test.percent_at(timeline.world().now()));
+                view.test = percent.map_or(TestState::None, TestState::Running);
+            }
         }
         let has_tried = active.tried == Some(active.play.log().len());
         let changed_world = active.changed_world.clone();

@@ -74,6 +74,8 @@ impl Playback {
             timeline.moments().after(here).is_empty().then(|| END_OF_TALK.to_owned())
         } else if let Some((_, undone)) = self.undone.as_ref().filter(|(at, _)| *at == here) {
             Some(undone.clone())
+        } else if self.lesson.is_at_end_of_test(timeline) {
+            Some("The test is over.".to_owned())
         } else if self.current_moment().is_some() && (is_task || !self.is_in_lesson()) {
             describe(timeline.world())
         } else {

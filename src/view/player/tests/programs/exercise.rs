@@ -75,7 +75,7 @@ fn start(page: &mut Page, code: &str) {
 /// Runs code, and returns the result as the learner reads it.
 fn test(page: &mut Page, code: &str) -> String {
     start(page, code);
-    assert_eq!(panel(page).test, TestState::Running);
+    assert_eq!(panel(page).test, TestState::Running(0));
     page.settle();
     let text = |words: &[WordsView]| words.iter().map(|one| &*one.text).collect::<String>();
     match &panel(page).test {
@@ -102,6 +102,20 @@ fn each_run_begins_afresh_and_is_judged_under_faults() {
     let after = panel(&mut page);
     assert_eq!((after.step, after.next, &after.test), (1, NextStep::End, &TestState::None));
     assert!(after.trouble.is_empty() && after.exercise.is_none() && page.workers.is_empty());
+}
+
+#[test]
+fn a_test_shows_its_progress_and_does_not_end_as_if_paused() {
+    let mut page = open();
+    start(&mut page, "connect\nsleep 1000\norder\nsleep 9000");
+    let mut percents = Vec::new();
+    while let TestState::Running(percent) = panel(&mut page).test {
+        percents.push(percent);
+        page.play(1);
+    }
+    assert!(percents.is_sorted() && percents.iter().any(|percent| (30..100).contains(percent)));
+    page.settle();
+    assert_eq!(page.player.view_model().playback.outlook.as_deref(), Some("The test is over."));
 }
 
 #[test]
