@@ -10,7 +10,7 @@ use crate::world::bucket::BucketKind;
 pub struct Facts {
     /// The virtual time.
     pub now: Time,
-    /// The clients by name.
+    /// The applications by name.
     pub clients: Vec<String>,
     /// The servers, as `cluster/server`, and the apps.
     pub processes: Vec<String>,

@@ -123,14 +123,15 @@ fn topology(world: &World) -> Vec<Line> {
     }
     add(&mut lines, &table);
     let mut table = Table::new("Apps", &["App", "Kind", "Cluster", "State", "Connected to"]);
-    for (process, state, client) in world.clients() {
-        let Some(spec) = world.client_spec(process) else { continue };
+    for process in world.apps() {
+        let known = world.client_spec(process).zip(world.sim().state(process));
+        let Some((spec, state)) = known else { continue };
         table.row(vec![
             world.name(process).into(),
             spec.acts_as().to_string().into(),
             spec.cluster.as_str().into(),
             word(state).into(),
-            client.connection().connected_to().map_or("", |server| world.name(server)).into(),
+            world.connected_to(process).map_or("", |server| world.name(server)).into(),
         ]);
     }
     add(&mut lines, &table);

@@ -84,12 +84,11 @@ pub(crate) fn facts(world: &World) -> Facts {
     });
     Facts {
         now: world.now(),
-        clients: world.clients().map(|(_, _, client)| client.name().to_string()).collect(),
+        clients: world.apps().map(|app| world.name(app).to_owned()).collect(),
         processes: world
             .servers()
             .map(|(process, ..)| process)
-            .chain(world.clients().map(|(process, ..)| process))
-            .chain(world.programs().map(|(process, ..)| process))
+            .chain(world.apps())
             .map(|process| world.name(process).to_owned())
             .collect(),
         clusters: world.topology().clusters.iter().map(|cluster| cluster.name.clone()).collect(),

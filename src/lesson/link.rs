@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize, Serializer};
 
 use crate::client::program::ProgramInput;
 use crate::kernel::{LoggedInput, Time};
+use crate::nats::go_json::is_default;
 use crate::world::what_if::{Change, Run};
 use crate::world::{Input, Role, Topology, TopologyError, World, scenes};
 
@@ -53,6 +54,9 @@ pub struct Link {
     /// The what-if that the session is compared with, if any. The session then ends at `position`.
     #[serde(rename = "w", skip_serializing_if = "Option::is_none")]
     pub what_if: Option<LinkedWhatIf>,
+    /// True if the run of its programs was left out: see [`Link::or_only_code`].
+    #[serde(rename = "c", default, skip_serializing_if = "is_default")]
+    pub has_only_code: bool,
 }
 
 /// A what-if in a link. The second run is not in it: the page repeats the first.
@@ -158,7 +162,15 @@ impl Link {
         };
         let behind = inputs.iter().take_while(|logged| logged.position < position);
         let inputs = behind.map(delta).collect();
-        Self { scene, inputs, position, digest: String::new(), lesson: None, what_if: None }
+        Self {
+            scene,
+            inputs,
+            position,
+            digest: String::new(),
+            lesson: None,
+            what_if: None,
+            has_only_code: false,
+        }
     }
 
     /// Returns the link to the beginning of the same session, with everything that follows.
@@ -192,7 +204,7 @@ impl Link {
             inputs.push(InputDelta(steps, span, input));
             (steps, span, position) = (1, 0, position + 1);
         }
-        Self { inputs, position, digest: String::new(), ..self }
+        Self { inputs, position, digest: String::new(), what_if: None, has_only_code: true, ..self }
     }
 
     /// Returns the same link with a place in a lesson.

@@ -113,8 +113,7 @@ impl World {
     /// Returns the index in the topology of a server's cluster, or of the one a client is connected to. A
     /// client without a connection is where it had its last one, unless it was moved since.
     pub fn cluster_of(&self, process: ProcId) -> Option<usize> {
-        let server = self.client(process).and_then(|client| client.connection().last_server());
-        self.home_of(server.unwrap_or(process))
+        self.home_of(self.last_server(process).unwrap_or(process))
     }
     /// Returns the JetStream of a server, or of the cluster that a client connects to, as the index of its
     /// first cluster: all clusters of a super-cluster share one. See [`Topology::jetstream_of`].
@@ -183,7 +182,27 @@ impl World {
         let all = self.processes().filter(|(id, _)| !self.retired.contains(id));
         all.filter_map(|(id, state)| Some((id, state, self.server(id)?)))
     }
-    /// Returns all simulated applications that were not removed.
+    /// Returns all applications that were not removed: clients, programs, and connections from outside.
+    pub fn apps(&self) -> impl Iterator<Item = ProcId> {
+        let all = self.processes().map(|(id, _)| id);
+        all.filter(|id| self.server(*id).is_none() && !self.is_removed(*id))
+    }
+    /// Returns the server that an application is connected to; for a program, that of its first connection.
+    pub fn connected_to(&self, app: ProcId) -> Option<ProcId> {
+        match self.client(app) {
+            Some(client) => client.connection().connected_to(),
+            None => self.program(app)?.servers().next(),
+        }
+    }
+    /// Returns the same, or else the server of its last connection.
+    pub fn last_server(&self, app: ProcId) -> Option<ProcId> {
+        match self.client(app) {
+            Some(client) => client.connection().last_server(),
+            None => self.program(app)?.last_server(),
+        }
+    }
+    /// Returns the built-in applications that were not removed, for their calls and behaviours. A user's
+    /// program has neither: see [`Self::apps`].
     pub fn clients(&self) -> impl Iterator<Item = (ProcId, ProcState, &Client)> {
         let all = self.processes().filter(|(id, _)| !self.is_removed(*id));
         all.filter_map(|(id, state)| Some((id, state, self.client(id)?)))

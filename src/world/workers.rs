@@ -75,6 +75,8 @@ enum Side {
 pub enum Awaited {
     /// It starts, and takes its first turn.
     Start,
+    /// It starts, to take the program's earlier turns again.
+    Restart,
     /// It takes the program's earlier turns again; this many of so many are done.
     Rerun(usize, usize),
     /// It takes the turn that is due.
@@ -200,7 +202,8 @@ impl Workers {
             self.workers.get(&(Side::Played, process)).filter(|worker| worker.taking.is_some())?;
         let awaited = match (worker.replies.len(), program.turns().count()) {
             (done, all) if done >= all => return None,
-            (0, _) if !worker.is_ready => Awaited::Start,
+            (0, 1) if !worker.is_ready => Awaited::Start,
+            (0, _) if !worker.is_ready => Awaited::Restart,
             (done, all) if done + 1 < all => Awaited::Rerun(done, all),
             _ => Awaited::Turn,
         };

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use crate::lesson::index::Entry;
+use crate::lesson::link::Link;
 use crate::view::embed::{Embed, Subject};
 use crate::world::scenes;
 
@@ -12,6 +13,10 @@ use crate::app::state::handle::PlayerHandle;
 use crate::app::state::lesson_loader::LessonLoader;
 use crate::app::state::panels::DrawerTab;
 use crate::app::widgets::copy_field::CopyField;
+
+/// The description of a link that has only the code of its programs.
+pub(super) const ONLY_CODE: &str =
+    "The program's run is too long for a link, so this one has only its code.";
 
 /// Something that can be embedded, with its title.
 type Choice = (Subject, String);
@@ -23,6 +28,9 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let loader = expect_context::<LessonLoader>();
     let own = untrack(|| loader.shown_third_party()).map(|own| Subject::third_party(&own.text));
     let subject = RwSignal::new(own.clone().unwrap_or_else(|| Subject::likeliest(&link)));
+    let cut =
+        Link::decode(&link).is_ok_and(|link| link.has_only_code).then(|| Subject::moment(&link));
+    let is_cut = move || subject.with(|subject| cut.as_ref() == Some(subject));
     let mut here: Vec<Choice> = vec![(Subject::moment(&link), "This moment".to_owned())];
     here.extend(own.map(|own| (own, "This lesson".to_owned())));
     let (lessons, demos) =
@@ -98,6 +106,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
                 {DrawerTab::ALL.iter().map(|&tab| panel_checkbox(tab, panels)).collect_view()}
             </fieldset>
         </div>
+        {move || is_cut().then(|| view! { <p>{ONLY_CODE}</p> })}
         <CopyField text=html label="The HTML for your page" rows=3/>
         // A new frame each time: a new address for the old one would add to the history.
         <For each=move || [address.get()] key=String::clone children=frame/>

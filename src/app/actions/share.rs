@@ -2,9 +2,10 @@
 
 use leptos::prelude::*;
 
+use crate::lesson::link::Link;
 use crate::lesson::third_party::link;
 
-use super::embed_tab::EmbedTab;
+use super::embed_tab::{EmbedTab, ONLY_CODE};
 use crate::app::browser::url_options::{base_url, site_url};
 use crate::app::state::handle::PlayerHandle;
 use crate::app::state::lesson_loader::LessonLoader;
@@ -14,6 +15,9 @@ use crate::app::widgets::tabs::{Tabs, tab_id};
 
 const LINK: &str = "Link";
 const TABS: &[&str] = &[LINK, "Embed"];
+/// The description of a link from which nothing is left out.
+const WHOLE: &str = "Anyone who opens this link sees exactly this moment, and can step back to see how it \
+     came about. The link contains all of it.";
 
 /// The share dialog.
 #[component]
@@ -41,7 +45,11 @@ pub(crate) fn ShareDialog(
 fn LinkTab() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let loader = expect_context::<LessonLoader>();
-    let (moment, talk) = (address("", &player.share_link()), player.talk_link());
+    let (shared, talk) = (player.share_link(), player.talk_link());
+    let has_only_code = |text: &str| Link::decode(text).is_ok_and(|link| link.has_only_code);
+    let (is_moment_cut, is_talk_cut) =
+        (has_only_code(&shared), talk.as_deref().is_some_and(has_only_code));
+    let moment = address("", &shared);
     // The link to a moment cannot hold a third-party lesson as well.
     let lesson = untrack(|| loader.shown_third_party());
     let (label, whole) = match (lesson, talk) {
@@ -59,11 +67,12 @@ fn LinkTab() -> impl IntoView {
     let text = Signal::derive(move || {
         whole.as_ref().filter(|_| is_whole.get()).unwrap_or(&moment).clone()
     });
+    let contents = move || {
+        let is_cut = if is_whole.get() { is_talk_cut } else { is_moment_cut };
+        if is_cut { ONLY_CODE } else { WHOLE }
+    };
     view! {
-        <p>
-            "Anyone who opens this link sees exactly this moment, and can step back to see how it came about. "
-            "The link contains all of it. Nothing is stored on a server."
-        </p>
+        <p>{contents} " Nothing is stored on a server."</p>
         {choice}
         <CopyField text label="The link"/>
     }

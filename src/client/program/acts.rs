@@ -56,8 +56,7 @@ impl UserProgram {
     }
 
     fn act(&mut self, cx: &mut Context<'_>, act: ActKind) {
-        let is_ping = |bytes: &[u8]| matches!(bytes, b"PING\r\n" | b"PONG\r\n");
-        if !matches!(&act, ActKind::Bytes { bytes, .. } if is_ping(bytes)) {
+        if !act.is_waiting() {
             self.memory.active_at = cx.now();
         }
         match act {

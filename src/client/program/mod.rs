@@ -34,8 +34,10 @@ const FRESH: Span = Span::secs(3);
 const FRESH_TURNS: usize = 300;
 /// The most turns in one chain of causes. An endless conversation would have an endless one.
 const CHAIN: usize = 24;
-/// The time after its last act within which a timer shows that a program still works in the background. The
-/// pings of a client library are further apart (nats-py and nats.js: 2 minutes).
+/// The time after its last activity within which a timer shows that a program is at work. The pings of a
+/// client library are further apart (nats-py and nats.js: 2 minutes).
+const PATIENCE: Span = Span::secs(60);
+/// The same once its fragments have ended, and it can work only in the background.
 const LINGERS: Span = Span::secs(15);
 
 /// A piece of code that was run in a program.
@@ -75,7 +77,7 @@ struct Memory {
     cause: Option<EventId>,
     /// The user's last input: its event, its time, and the number of turns before it.
     prompt: Option<(EventId, Time, usize)>,
-    /// The time of its last act, other than a ping.
+    /// The time of its last activity: an input of the user, a message for it, or an act other than waiting.
     active_at: Time,
     is_interrupted: bool,
     /// True once its output has said where addresses lead.
@@ -122,6 +124,18 @@ impl UserProgram {
     pub fn servers(&self) -> impl Iterator<Item = ProcId> {
         self.sockets.servers()
     }
+    /// Returns the server of its first connection, or else of the last one that it had.
+    pub fn last_server(&self) -> Option<ProcId> {
+        self.sockets.last_server()
+    }
+    /// Returns the servers of its region.
+    pub fn known_servers(&self) -> &[ProcId] {
+        self.sockets.home()
+    }
+    /// Returns the time of its next timer. None of its timeouts ends before.
+    pub const fn next_timer(&self) -> Option<Time> {
+        self.memory.until
+    }
     /// Returns whether it was ended by [`ProgramInput::End`].
     pub const fn has_ended(&self) -> bool {
         self.has_ended
@@ -148,12 +162,14 @@ impl UserProgram {
         }
     }
 
-    /// Returns whether it goes on by itself. One whose fragments have ended, and whose library only pings,
-    /// does not.
+    /// Returns whether it goes on by itself soon. One that only waits for messages does not, even if it
+    /// pings, polls a consumer, or sleeps in a loop.
     pub fn is_busy(&self, now: Time) -> bool {
         let Memory { until, active_at, acts, .. } = &self.memory;
-        let lingers = until.is_some_and(|at| at <= *active_at + LINGERS);
-        !self.is_stalled(now) && (self.is_running() || lingers || !acts.is_empty())
+        let quiet_at = *active_at + if self.is_running() { PATIENCE } else { LINGERS };
+        let goes_on = until.is_some_and(|at| at <= quiet_at) || !acts.is_empty();
+        let reacts = self.is_running() && self.is_awake(now) && now <= quiet_at;
+        !self.is_stalled(now) && (goes_on || reacts || self.is_fresh(now))
     }
 
     /// Returns whether its acts are still effects of the user's last input.
@@ -209,12 +225,17 @@ impl UserProgram {
 
     /// Handles a connection that was closed or refused.
     pub fn closed(&mut self, cx: &mut Context<'_>, conn: ConnId, why: &'static str) {
+        self.memory.active_at = cx.now();
         self.sockets.closed(cx, conn, why);
         self.wake(cx);
     }
 
     /// Handles an operation of a server.
     pub fn arrived(&mut self, cx: &mut Context<'_>, conn: ConnId, op: ServerOp) {
+        // A status only says that there is no message.
+        if matches!(&op, ServerOp::Msg { message, .. } if message.status().is_none()) {
+            self.memory.active_at = cx.now();
+        }
         self.sockets.arrived(cx, conn, op);
         self.wake(cx);
     }
@@ -273,6 +294,7 @@ impl UserProgram {
 
     fn prompt(&mut self, cx: &Context<'_>) {
         self.memory.prompt = Some((cx.cause(), cx.now(), self.turns().count()));
+        self.memory.active_at = cx.now();
     }
 
     /// Begins the fragments that need not wait any more.

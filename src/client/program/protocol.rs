@@ -220,6 +220,17 @@ pub struct Hint {
     pub correction: Option<Arc<str>>,
 }
 
+impl ActKind {
+    /// Returns whether a program does this while it waits for messages: it pings, or polls a consumer.
+    pub fn is_waiting(&self) -> bool {
+        let Self::Bytes { bytes, .. } = self else { return false };
+        // A pull request is a line and a payload of JSON.
+        let is_pull = bytes.starts_with(b"PUB $JS.API.CONSUMER.MSG.NEXT.")
+            && bytes.split(|byte| *byte == b'\n').nth(2).is_some_and(<[u8]>::is_empty);
+        is_pull || matches!(&**bytes, b"PING\r\n" | b"PONG\r\n")
+    }
+}
+
 impl Reply {
     /// Reads the JSON of a worker, which is not trusted.
     ///

@@ -36,6 +36,8 @@ pub(super) struct Sockets {
     /// The servers whose addresses it was told.
     advertised: BTreeSet<ProcId>,
     open: BTreeMap<u32, Socket>,
+    /// The server that has greeted it last.
+    last: Option<ProcId>,
     /// The events that the program has not got yet, and the number of bytes in them.
     unread: (Vec<Event>, usize),
 }
@@ -48,7 +50,17 @@ fn host_of(server: ProcId) -> String {
 impl Sockets {
     pub(super) fn new(home: Vec<ProcId>, max_payload: usize) -> Self {
         let (advertised, open, unread) = Default::default();
-        Self { home, max_payload, advertised, open, unread }
+        Self { home, max_payload, advertised, open, last: None, unread }
+    }
+
+    /// Returns the servers of its region.
+    pub(super) fn home(&self) -> &[ProcId] {
+        &self.home
+    }
+
+    /// Returns the server of its first connection, or else of the last one that it had.
+    pub(super) fn last_server(&self) -> Option<ProcId> {
+        self.servers().next().or(self.last)
     }
 
     /// Returns the servers it is connected to, one for each connection.
@@ -106,7 +118,8 @@ impl Sockets {
 
     /// Forgets all connections when the process ends.
     pub(super) fn forget(&mut self) {
-        *self = Self::new(std::mem::take(&mut self.home), self.max_payload);
+        let home = std::mem::take(&mut self.home);
+        *self = Self { last: self.last, ..Self::new(home, self.max_payload) };
     }
 
     /// Handles a connection that has opened.
@@ -142,6 +155,7 @@ impl Sockets {
             let server = socket.wire.server();
             if !std::mem::replace(&mut socket.is_greeted, true) {
                 cx.note(Note::Connected { server });
+                self.last = Some(server);
             }
             // A single server advertises no address, and a lame duck only those of the others.
             let is_offered = |one: &ProcId| info.servers.len() > 1 && !(info.ldm && *one == server);

@@ -51,6 +51,11 @@ impl Turns {
         }
     }
 
+    /// Returns whether the latest turn was taken only because a timer was due.
+    pub fn ends_with_timer(&self) -> bool {
+        self.latest.last().is_some_and(|turn| turn.request.events.is_empty())
+    }
+
     /// Returns the turn whose reply is due.
     pub fn due(&self) -> Option<&Turn> {
         self.latest.last().filter(|turn| turn.reply.is_none())

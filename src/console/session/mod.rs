@@ -267,7 +267,8 @@ impl Session {
     ) -> Result<(EntryKind, Option<Input>), UsageError> {
         let facts = world_facts::facts(world);
         let Some((process, console)) = world_facts::client(world, client) else {
-            return Err(UsageError::NoClient { name: client.to_owned(), clients: facts.clients });
+            let clients = world.clients().map(|(.., one)| one.name().to_string()).collect();
+            return Err(UsageError::NoClient { name: client.to_owned(), clients });
         };
         match invocation.verb {
             Verb::ServerLs => return Ok((fixed(servers::ls(&invocation, &facts), true), None)),

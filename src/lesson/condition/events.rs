@@ -100,8 +100,7 @@ pub(super) fn count(world: &World, kind: &str, words: &[String], from: EventId) 
 
 /// Returns a filter for events of this kind, with all these words.
 pub(super) fn is(world: &World, kind: &str, words: &[String]) -> impl Fn(&Event) -> bool {
-    let is_app =
-        |word: &String| world.process(word).is_some_and(|process| world.client(process).is_some());
+    let is_app = |word: &String| world.apps().any(|app| world.name(app) == word);
     let by_app = words.iter().any(is_app);
     move |event| {
         let is_kind = match (by_app, kind) {

@@ -150,23 +150,23 @@ pub(super) fn server(world: &World, name: &str, attribute: &str) -> Value {
 }
 
 pub(super) fn app(world: &World, name: &str, attribute: &str) -> Value {
-    let process = world.process(name);
-    let client = process.and_then(|process| Some((process, world.client(process)?)));
-    let Some((process, client)) = client else {
+    let Some(process) = world.apps().find(|app| world.name(*app) == name) else {
         return if attribute == "exists" { Value::Flag(false) } else { Value::None };
     };
-    let tally = client.program().map(|program| *program.counters()).unwrap_or_default();
+    let server = world.connected_to(process);
     match attribute {
         "exists" => Value::Flag(true),
         "state" => state(world, process),
-        "server" => match client.connection().connected_to() {
-            Some(server) => Value::Text(world.name(server).to_owned()),
-            None => Value::None,
-        },
-        "cluster" => match client.connection().connected_to() {
-            Some(server) => Value::Text(world.cluster_name(server)),
-            None => Value::None,
-        },
+        "server" => server.map_or(Value::None, |server| Value::Text(world.name(server).to_owned())),
+        "cluster" => server.map_or(Value::None, |server| Value::Text(world.cluster_name(server))),
+        _ => world.client(process).map_or(Value::None, |client| of_client(client, attribute)),
+    }
+}
+
+/// Returns an attribute that only a built-in application has.
+fn of_client(client: &Client, attribute: &str) -> Value {
+    let tally = client.program().map(|program| *program.counters()).unwrap_or_default();
+    match attribute {
         "open" => Value::Number(client.open_ops() as u64),
         "received" => {
             // The operations that are steps of a larger one add what they receive to that one.

@@ -193,7 +193,7 @@ impl Selector {
                 own.map(|(c, n)| Self::Server(c, n.to_owned())).collect()
             }
             Self::App(name) => {
-                let all = world.clients().map(|(id, ..)| world.name(id));
+                let all = world.apps().map(|app| world.name(app));
                 all.filter(|n| is_name(name, n)).map(|n| Self::App(n.to_owned())).collect()
             }
             Self::Key(cluster, name, key) => bucket::keys(world, cluster, name, key),

@@ -83,8 +83,7 @@ fn gone(before: &World, world: &World) -> Option<MissReason> {
     {
         return Some(reason(["The consumer ", view.name, " is deleted."], true));
     }
-    let mut apps = before.clients().map(|(id, ..)| id);
-    let app = apps.find(|id| world.is_removed(*id) && !before.is_removed(*id))?;
+    let app = before.apps().find(|id| world.is_removed(*id))?;
     Some(reason(["The app ", before.name(app), " is removed, and can't come back."], true))
 }
 
@@ -125,7 +124,7 @@ fn not_stored(last: &Context, world: &World) -> Option<MissReason> {
 /// Names a server or app that was running when the task appeared, and is not now.
 fn halted(before: &World, world: &World) -> Option<MissReason> {
     let was_up = |id: &ProcId| before.sim().state(*id) == Some(ProcState::Up);
-    let all = world.servers().map(|(id, ..)| id).chain(world.clients().map(|(id, ..)| id));
+    let all = world.servers().map(|(id, ..)| id).chain(world.apps());
     all.filter(was_up).find_map(|id| {
         let state = match world.sim().state(id)? {
             ProcState::Up => return None,

@@ -266,6 +266,8 @@ fn kinds(world: &World, entity: &Entity) -> &'static [AppliesTo] {
         Entity::Cluster(_) => &[AppliesTo::Cluster],
         Entity::Server(process) if !world.is_removed(*process) => &[AppliesTo::Server],
         Entity::Link(..) if leaf_link(world, entity).is_some() => &[AppliesTo::LeafLink],
+        // A program makes only the calls of its code.
+        Entity::App(process) if world.program(*process).is_some() => &[],
         Entity::App(_) => &[AppliesTo::Received, AppliesTo::App],
         Entity::Consumer { cluster, stream, name }
             if world.consumer(*cluster, stream, name).is_some() =>

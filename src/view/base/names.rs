@@ -66,21 +66,6 @@ impl<'a> Names<'a> {
         self.world.server(process).is_some()
     }
 
-    /// Returns all applications that exist, in the order of their processes.
-    pub fn apps(&self) -> impl Iterator<Item = ProcId> + use<'a> {
-        let world = self.world;
-        let all = (0..world.sim().slots().len()).filter_map(|n| u32::try_from(n).ok().map(ProcId));
-        all.filter(|process| world.server(*process).is_none() && !world.is_removed(*process))
-    }
-
-    /// Returns the server that an application is connected to; for a program, that of its first connection.
-    pub fn connected_to(&self, app: ProcId) -> Option<ProcId> {
-        match self.world.client(app) {
-            Some(client) => client.connection().connected_to(),
-            None => self.world.program(app)?.servers().next(),
-        }
-    }
-
     /// Returns the application that subscribes to a subject, for instance to its consumer's inbox.
     pub fn listener(&self, subject: &str) -> Option<ProcId> {
         if subject.is_empty() {
@@ -102,7 +87,7 @@ impl<'a> Names<'a> {
                 .op_receiving_on(subject)
                 .map(|op| (app, op.runs_until_cancelled()))
         };
-        let taker = self.apps().find_map(taker);
+        let taker = self.world.apps().find_map(taker);
         // Of other clients, only the subscriptions are known.
         let other = |app: &ProcId| {
             let client = self.world.client(*app);

@@ -32,7 +32,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     }
     let state = world.sim().state(process);
     let client = world.client(process);
-    let (server, program) = (names.connected_to(process), world.program(process));
+    let (server, program) = (world.connected_to(process), world.program(process));
     let is_off = client.and_then(Client::activity) == Some(Activity::Off);
     let mut badges = vec![match (state, is_off) {
         (Some(ProcState::Up), true) => badge("switched off", Token::Muted),

@@ -33,6 +33,7 @@ pub(crate) fn programs(world: &World, workers: &Workers, selection: Option<&Enti
         all,
         regions: world.topology().clusters.iter().map(|cluster| cluster.name.clone()).collect(),
         sender: selection.and_then(|entity| sender(Names::new(world), entity)),
+        rerun: None,
     }
 }
 

@@ -243,9 +243,7 @@ impl PanelContext<'_> {
         if let Some(view) = world.streams().into_iter().find(|view| **view.name == *name) {
             return Some(Entity::Stream { cluster: view.cluster, name: view.name.clone() });
         }
-        let mut all = world.clients().map(|(process, ..)| (process, true));
-        let app = all.find(|(process, _)| world.name(*process) == name);
-        if let Some((process, _)) = app {
+        if let Some(process) = world.apps().find(|app| world.name(*app) == name) {
             return Some(Entity::App(process));
         }
         let mut servers = world.servers();

@@ -12,6 +12,8 @@ pub struct Programs {
     pub regions: Vec<String>,
     /// The program and the line that sent the selected message, if that is known.
     pub sender: Option<(ProcId, Source)>,
+    /// The explanation, while a program runs again up to this moment.
+    pub rerun: Option<String>,
 }
 
 /// A program.

@@ -18,6 +18,7 @@ use super::timeline::Timeline;
 impl Player {
     /// Applies an input to the world, now. In the past that starts a new branch.
     pub(super) fn apply_input(&mut self, input: Input) {
+        self.playback.catch_up_with_waiting_programs();
         self.notice = self.world().check(&input).err().map(|error| error.to_string());
         if self.notice.is_some() {
             return;
@@ -110,6 +111,7 @@ impl Player {
     /// Goes to the moment at which a line can run.
     pub(super) fn await_turn(&mut self, line: &str) {
         self.finish_pending_work();
+        self.playback.catch_up_with_waiting_programs();
         // As in a shell, a command waits for the one before. A fault does not.
         if self.playback.shows_highlights() && !line.trim_start().starts_with("fault") {
             self.await_answer();

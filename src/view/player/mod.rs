@@ -245,13 +245,13 @@ impl Player {
     pub fn view_model(&mut self) -> ViewModel {
         if let Some((lookahead, frozen)) = &self.lookahead {
             let mut model = ViewModel::clone(frozen);
-            model.playback.busy =
-                self.worker_progress().or_else(|| lookahead.progress(self.world()));
+            model.playback.busy = lookahead.progress(self.world());
+            self.show_worker(&mut model);
             return model;
         }
         let mut model = self.view.view_model(&mut self.playback);
         model.notice.clone_from(&self.notice);
-        model.playback.busy = self.worker_progress().or(model.playback.busy);
+        self.show_worker(&mut model);
         if let Some(restore) = &self.restore {
             model.playback.busy = Some(restore.progress(self.world()));
         }

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use crate::client::object::Content;
 use crate::client::program::{Language, ProgramInput, UserProgram};
-use crate::kernel::ProcState;
-use crate::view::model::{Busy, ProgramState};
+use crate::kernel::{ProcId, ProcState};
+use crate::view::model::{Busy, ProgramState, ViewModel};
 use crate::world::faults::CRASH;
 use crate::world::{Awaited, ClientSpec, Input, Role, WorkerCommand, WorkerId, Workers};
 
@@ -69,7 +69,8 @@ impl Player {
     /// Returns the name of the program whose worker has long kept the player waiting, or has yet to start.
     pub(super) fn silent_program(&self) -> Option<&str> {
         let (process, what) = self.playback.timeline().awaited()?;
-        let is_silent = what == Awaited::Start || self.silent_ms >= SILENT_MS;
+        let is_silent =
+            matches!(what, Awaited::Start | Awaited::Restart) || self.silent_ms >= SILENT_MS;
         is_silent.then(|| self.world().name(process))
     }
 
@@ -93,17 +94,29 @@ impl Player {
         self.silent_ms = if waits { self.silent_ms + ms } else { 0.0 };
     }
 
-    /// Returns the work of the worker that the player waits for, if that is felt.
-    pub(super) fn worker_progress(&self) -> Option<Busy> {
-        let (process, awaited) =
-            self.playback.timeline().awaited().filter(|_| self.is_showing())?;
+    /// Adds the work of the worker that the player waits for to a picture, if that is felt.
+    pub(super) fn show_worker(&self, model: &mut ViewModel) {
+        let awaited = self.playback.timeline().awaited().filter(|_| self.is_showing());
+        let rerun =
+            awaited.filter(|(_, what)| matches!(what, Awaited::Restart | Awaited::Rerun(..)));
+        let rerun = rerun.map(|(process, _)| {
+            let name = self.world().name(process);
+            format!("To go on from this moment, {name} first runs again up to here.")
+        });
+        if model.programs.rerun != rerun {
+            Arc::make_mut(&mut model.programs).rerun = rerun;
+        }
+        if let Some(busy) = awaited.and_then(|(process, what)| self.worker_progress(process, what))
+        {
+            model.playback.busy = Some(busy);
+        }
+    }
+
+    fn worker_progress(&self, process: ProcId, awaited: Awaited) -> Option<Busy> {
         let (name, program) = (self.world().name(process), self.world().program(process)?);
-        let language = program.language();
         let (what, done) = match awaited {
-            Awaited::Start if program.turns().count() > 1 => {
-                (format!("Starting {name} again, to run it up to here"), None)
-            }
-            Awaited::Start => (format!("Starting {}", language.label()), None),
+            Awaited::Start => (format!("Starting {}", program.language().label()), None),
+            Awaited::Restart => (format!("Starting {name} again, to run it up to here"), None),
             Awaited::Rerun(done, all) => {
                 (format!("Running {name} again up to here"), Some(done as f64 / all as f64))
             }

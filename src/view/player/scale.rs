@@ -82,12 +82,14 @@ impl<'a> Scale<'a> {
         let rank = |index: &usize| {
             let is_latest = index + LATEST >= self.moments.len();
             let moment = &self.moments[*index];
-            (index + 1 == passed, is_latest, moment.is_fault(), moment.weight())
+            (index + 1 == passed, is_latest, moment.is_fault(), moment.wanted, moment.weight())
         };
         let indexes: Vec<usize> = (0..self.moments.len()).collect();
         let (earlier, latest) = indexes.split_at(indexes.len().saturating_sub(LATEST));
         let earlier = earlier.chunks(earlier.len().div_ceil(MOST_MARKS).max(1));
-        let earlier = earlier.filter_map(|chunk| chunk.iter().copied().max_by_key(rank));
+        // The user's own actions keep their marks, however much the applications do afterwards.
+        let stays = |index: &usize| (index + 1 == passed, self.moments[*index].wanted, rank(index));
+        let earlier = earlier.filter_map(|chunk| chunk.iter().copied().max_by_key(stays));
         let mut marked: Vec<usize> = earlier.chain(latest.iter().copied()).collect();
         marked.sort_by_key(|index| Reverse(rank(index)));
         let width = if width > NARROW { width - CONTROLS } else { width - 2.0 * GAP };

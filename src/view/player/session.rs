@@ -25,6 +25,9 @@ const SLICE: u32 = 4_000;
 const OTHER_VERSION: &str = "This session was recorded with another version of the simulator. What you see \
      may differ from what was shown then.";
 
+/// The notice if a recorded session has only the code of its programs.
+const ONLY_CODE: &str = "The program's run was too long to keep, so only its code is here.";
+
 /// A session that is being restored.
 #[derive(Debug)]
 pub(super) struct Restore {
@@ -118,7 +121,7 @@ impl Player {
     pub fn restore(link: &Link, shown: u64, talk: bool) -> Result<Self, LinkError> {
         let mut player = Self::new(link.world()?);
         player.playback.set_talk(talk);
-        player.report_missing_files(link);
+        player.report_missing(link);
         let replay = SessionReplay::new(link.inputs(), Some(link.position));
         player.restore = Some(Restore { replay, link: link.clone(), shown });
         player.continue_restore();
@@ -152,14 +155,17 @@ impl Player {
 
     /// Shows a notice if the session that was opened from a link differs from the original.
     pub fn report_differences(&mut self, link: &Link) {
-        self.report_missing_files(link);
+        self.report_missing(link);
         self.report_other_version(link);
     }
 
-    /// Shows a notice that names the user's own files in a session, which a link does not contain.
-    fn report_missing_files(&mut self, link: &Link) {
-        if let Some(notice) = files::missing(link.inputs().iter().map(|logged| &logged.input)) {
-            self.notice = Some(notice);
+    /// Shows a notice about what a link does not contain: a long run of programs, and the user's own files.
+    fn report_missing(&mut self, link: &Link) {
+        let run = link.has_only_code.then(|| ONLY_CODE.to_owned());
+        let files = files::missing(link.inputs().iter().map(|logged| &logged.input));
+        let sentences: Vec<String> = run.into_iter().chain(files).collect();
+        if !sentences.is_empty() {
+            self.notice = Some(sentences.join(" "));
         }
     }
 
@@ -248,6 +254,9 @@ impl Player {
         let is_on_branch = player.playback.lesson().is_on_branch(player.playback.timeline());
         if is_on_branch && saved.step < saved.furthest {
             player.dispatch(PlayerCommand::Lesson(LessonCommand::GoTo(saved.step)));
+        }
+        if link.has_only_code {
+            player.notice = Some(ONLY_CODE.to_owned());
         }
         Some(player)
     }

@@ -21,6 +21,8 @@ use super::reach::{are_joined, describe_broken_gateway, describe_cut, is_cut_off
 
 /// The longest wait that counts as soon.
 pub(super) const SOON: Span = Span::secs(60);
+/// The longest time that a press of *Play* waits for the timer of a program.
+const LONGEST_SLEEP: Span = Span::secs(600);
 /// The number of messages by which a copy may always be behind while applications publish.
 const USUAL_LAG: u64 = 20;
 /// The number of a client's latest calls that are searched for one that has not ended.
@@ -61,6 +63,7 @@ pub(super) fn under_way(world: &World) -> Vec<UnderWay> {
     }
     found.clusters();
     found.super_clusters();
+    found.sleepers();
     found.all.sort_by_key(|one| one.due);
     found.all
 }
@@ -169,7 +172,9 @@ impl Found<'_> {
                     self.add(Due::Soon, format!("{name} is about to start again"));
                 }
             } else if client.connection().connected_to().is_none() {
-                self.unconnected(process, client.connection().servers());
+                if !self.add_obstacle(process, client.connection().servers()) {
+                    self.add(Due::Soon, format!("{name} is looking for a server"));
+                }
             } else if client.ops().rev().take(RECENT_CALLS).any(|(_, op)| is_awaited(op)) {
                 self.add(Due::Soon, format!("{name} is waiting for an answer"));
             } else if !self.busy {
@@ -194,24 +199,46 @@ impl Found<'_> {
                 self.add(Due::Blocked, format!("{name} does not go on until you press Run"));
             } else if program.is_fresh(now) || program.is_awake(now) {
                 self.add(Due::Soon, format!("{name} is running"));
+            } else if program.is_busy(now) && world.connected_to(process).is_none() {
+                self.add_obstacle(process, program.known_servers());
             }
         }
     }
 
-    /// Adds a client that knows these servers, and is connected to none.
-    fn unconnected(&mut self, client: ProcId, servers: &[ProcId]) {
-        let (world, name) = (self.world, self.world.name(client));
+    /// Adds the programs that only wait, if nothing else lets time pass. A distant timer may be the end of a
+    /// long sleep or just the next ping, so the user decides.
+    fn sleepers(&mut self) {
+        let world = self.world;
+        if self.busy || self.all.iter().any(|one| one.due != Due::Blocked) {
+            return;
+        }
+        for (process, state, program) in world.programs() {
+            let sleeps =
+                state == ProcState::Up && program.is_running() && !program.is_stalled(world.now());
+            if let Some(at) = program.next_timer().filter(|_| sleeps) {
+                let at = at.min(world.now() + LONGEST_SLEEP);
+                self.add(Due::At(at), format!("{} is waiting", world.name(process)));
+            }
+        }
+    }
+
+    /// Adds what keeps an app from connecting to any of these servers. Returns false if nothing does.
+    fn add_obstacle(&mut self, app: ProcId, servers: &[ProcId]) -> bool {
+        let world = self.world;
         let is_up = |server: &ProcId| world.sim().state(*server) == Some(ProcState::Up);
         let up = || servers.iter().copied().filter(is_up);
-        let Some(first) = up().next() else {
-            return self.add(Due::Blocked, format!("{name} has no server to connect to"));
-        };
-        if up().any(|server| !is_cut_off(world, client, server)) {
-            return self.add(Due::Soon, format!("{name} is looking for a server"));
+        match up().next() {
+            None => {
+                self.add(Due::Blocked, format!("{} has no server to connect to", world.name(app)))
+            }
+            Some(_) if up().any(|server| !is_cut_off(world, app, server)) => return false,
+            Some(first) => {
+                let what = describe_cut(world, app, first);
+                // It comes first, because the stage shows dead servers better than this cut.
+                self.all.insert(0, UnderWay { due: Due::Blocked, what });
+            }
         }
-        let what = describe_cut(world, client, first);
-        // It comes first, because the stage shows dead servers but not this cut.
-        self.all.insert(0, UnderWay { due: Due::Blocked, what });
+        true
     }
 
     fn replicas(&mut self, stream: &StreamView<'_>) {

@@ -108,7 +108,10 @@ impl Runs {
             }
         };
         let cells: Vec<CountCell> = self.all.iter().map(cell).collect();
-        CountRow { count, differs: cells.first() != cells.last(), cells }
+        // "none" and "none seen" are the same value.
+        let has_value = self.all.iter().any(|(_, results)| results.count(count) > 0)
+            || cells.iter().any(|cell| cell.is_trouble);
+        CountRow { count, differs: has_value && cells.first() != cells.last(), cells }
     }
 
     /// Returns the answer to "how many were lost or duplicated?" for a single run that has messages.

@@ -33,7 +33,7 @@ pub(super) struct AppPlace {
 /// Assigns places to apps.
 pub(super) fn places(names: Names<'_>, places: &mut Slots) -> Vec<AppPlace> {
     let world = names.world();
-    names
+    world
         .apps()
         .filter_map(|process| {
             let cluster = world.cluster_of(process)?;
@@ -117,7 +117,7 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Opt
             .filter(|label| !low && !label.text.is_empty()),
         state,
         is_off: client.and_then(Client::activity) == Some(Activity::Off),
-        connected_to: view.names.connected_to(process),
+        connected_to: world.connected_to(process),
         button,
         mark: mark(view.names, view.faults, process, rect.w)
             .map(|text| on_edge(rect, others, &text)),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::client::kv::Operation;
 use crate::client::{Call, OpRecord, object};
-use crate::kernel::{ProcState, Span, Time};
+use crate::kernel::{ProcId, ProcState, Span, Time};
 use crate::view::base::entity::Entity;
 use crate::view::base::format::{count, escaped, size};
 use crate::view::base::names::Names;
@@ -17,8 +17,9 @@ use crate::view::model::{
 use crate::view::query::bucket as told;
 use crate::view::query::bucket::Loss;
 use crate::view::query::stream_content::{Stream, get};
-use crate::world::StreamView;
-use crate::world::bucket::{Bucket, BucketKind, Key, ObjectStore};
+use crate::world::bucket::{Bucket, BucketKind, Key, ObjectStore, SubjectKind};
+use crate::world::results::Outcome;
+use crate::world::{StreamView, World};
 
 use super::StageContext;
 
@@ -273,7 +274,21 @@ fn upload_began(names: Names<'_>) -> Option<Time> {
             && matches!(&*op.call, Call::Object(call) if call.act == object::OpKind::Put)
     };
     let began = running.flat_map(|(.., client)| client.ops()).filter(|(_, op)| uploads(op));
-    began.map(|(_, op)| op.started).min()
+    let programs = world
+        .programs()
+        .filter(|(_, state, program)| *state == ProcState::Up && program.is_running());
+    let of_programs = programs.filter_map(|(process, ..)| last_chunks_began(world, process));
+    began.map(|(_, op)| op.started).chain(of_programs).min()
+}
+
+/// Returns the time of the first chunk of an upload, if an app has finished no other publish since the last.
+fn last_chunks_began(world: &World, app: ProcId) -> Option<Time> {
+    let is_chunk =
+        |subject: &str| matches!(SubjectKind::of(subject), Some(SubjectKind::Chunk { .. }));
+    let mut own = world.latest_messages_of(app);
+    let last = own.find(|one| is_chunk(&one.subject) || one.outcome != Outcome::Sent)?;
+    let first = own.take_while(|one| one.subject == last.subject).last().unwrap_or(last);
+    is_chunk(&last.subject).then_some(first.published.at)
 }
 
 /// Returns a label in a row.

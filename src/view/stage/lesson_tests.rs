@@ -65,7 +65,7 @@ fn places(stage: &Stage) -> Vec<(Entity, Rect)> {
 fn check_names_and_selection(world: &World, size: (f64, f64), case: &str) {
     let slots = &mut slots(world);
     let stage = build(world, slots, hints(size), None, None, &[]);
-    let apps: Vec<&str> = Names::new(world).apps().map(|app| world.short_name(app)).collect();
+    let apps: Vec<&str> = world.apps().map(|app| world.short_name(app)).collect();
     assert_eq!(stage.apps.iter().map(|app| &app.name.text).collect::<Vec<_>>(), apps, "{case}");
     let mut streams: Vec<&str> = world.streams().iter().map(|stream| &**stream.name).collect();
     let mut named: Vec<&str> = stage.tapes.iter().map(|tape| tape.name.text.as_str()).collect();

@@ -39,24 +39,27 @@ pub(super) fn draw(
         }
     }
     for app in apps.iter().filter(|app| !is_folded(view, app.process)) {
-        let server = app.connected_to.or_else(|| last_server(view, app));
-        let Some(server) = servers.iter().find(|hex| Some(hex.process) == server) else { continue };
-        lines.push(access(view, placer, servers, app, server));
+        let ends = access_ends(view.names.world(), app);
+        let ends = servers.iter().filter(|hex| ends.contains(&hex.process));
+        lines.extend(ends.map(|server| access(view, placer, servers, app, server)));
     }
     lines.extend(link_bundles::draw(view, placer));
     lines
 }
 
-/// Returns the server to which an app without a connection had its last link.
-fn last_server(view: StageContext<'_>, app: &AppPill) -> Option<ProcId> {
-    let world = view.names.world();
-    let cluster = world.cluster_of(app.process);
-    let links = world.sim().links().filter_map(|((a, b), _)| {
-        let other = if a == app.process { b } else { a };
-        ((a == app.process || b == app.process) && world.cluster_of(other) == cluster)
-            .then_some(other)
+/// Returns the servers to which an app has a line: that of its last connection and, if that link is sound,
+/// those from which it is cut off. A server that is also cut off from other servers shows that by itself.
+fn access_ends(world: &World, app: &AppPill) -> Vec<ProcId> {
+    let is_broken = |a, b| world.sim().link(a, b).is_some_and(Link::is_faulty);
+    let own = || world.processes_of(world.cluster_of(app.process).unwrap_or(0));
+    let usual = world.last_server(app.process).filter(|server| !world.is_removed(*server));
+    let linked = || own().filter(|server| world.sim().link(app.process, *server).is_some()).last();
+    let Some(usual) = usual.or_else(linked) else { return Vec::new() };
+    let is_apart = |server| world.servers().any(|(other, ..)| is_broken(server, other));
+    let cut = own().filter(|server| {
+        is_broken(app.process, *server) && !is_broken(app.process, usual) && !is_apart(*server)
     });
-    links.last()
+    cut.chain([usual]).collect()
 }
 
 /// Returns whether a process belongs to a cluster that is drawn as a summary.

@@ -72,7 +72,7 @@ pub fn clear(places: &mut Slots, worlds: [&World; 2]) {
     for world in worlds {
         let own = world.streams().into_iter();
         streams.extend(own.map(|stream| (stream.cluster, Arc::clone(stream.name))));
-        let own = Names::new(world).apps();
+        let own = world.apps();
         apps.extend(own.filter_map(|app| Some((world.cluster_of(app)?, world.name(app).into()))));
     }
     places.retain(&streams, &apps);

@@ -8,6 +8,7 @@ use crate::server::Server;
 use crate::view::base::format::{count, grouped};
 use crate::view::base::names::Names;
 use crate::view::query::stream_content::{held_until, last_seq};
+use crate::world::results::Placement;
 use crate::world::{Replica, StreamView, World};
 
 /// The number of the latest calls of each app that are searched for acks.
@@ -55,6 +56,15 @@ pub(super) fn acked(world: &World) -> Vec<Acked> {
                 }
             }
         }
+    }
+    for (process, ..) in world.programs() {
+        let own = world.latest_messages_of(process).take(CALLS);
+        found.extend(own.filter(|message| message.is_acknowledged()).filter_map(|message| {
+            let Placement { stream: (cluster, stream), id: (seq, _), .. } =
+                message.originals().last()?;
+            let since = message.published.at;
+            Some(Acked { cluster: *cluster, stream: stream.to_string(), seq: *seq, since })
+        }));
     }
     found
 }

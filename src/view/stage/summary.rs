@@ -61,7 +61,7 @@ pub(super) fn panel(
         _ if up < servers.len() || leaderless > 0 || silent > 0 => Health::Ailing,
         _ => Health::Well,
     });
-    let apps = view.names.apps().filter(|app| world.cluster_of(*app) == Some(cluster)).count();
+    let apps = world.apps().filter(|app| world.cluster_of(*app) == Some(cluster)).count();
     let leads = spread(streams, cluster)
         .into_iter()
         .map(|(server, leads)| format!("{} leads {}", world.short_name(server), leads));

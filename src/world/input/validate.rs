@@ -1,8 +1,8 @@
 //! The checks of inputs: the things they name must exist and be of the right kind. An invalid input is
 //! rejected before anything happens.
 
-use crate::client::Behaviour;
 use crate::client::program::ProgramInput;
+use crate::client::{Behaviour, Client};
 use crate::kernel::{ProcId, ProcState, Span};
 
 use crate::world::{TopologyError, World, limits};
@@ -30,6 +30,9 @@ pub enum InputError {
         /// The kind that the input needs.
         wanted: &'static str,
     },
+    /// A user's program, for an input that only a built-in application can follow.
+    #[error("{0} does only what its code says; choose its code and region in the tab Program")]
+    IsProgram(String),
     /// A link from a process to itself.
     #[error("a link connects two different processes, not {0} with itself")]
     SameEnds(String),
@@ -95,6 +98,15 @@ impl World {
         })
     }
 
+    /// Returns the built-in application of this name.
+    fn find_client(&self, name: &str) -> Result<(ProcId, &Client), InputError> {
+        let process = self.find("client", name)?;
+        if self.program(process).is_some() {
+            return Err(InputError::IsProgram(name.to_owned()));
+        }
+        Ok((process, of_kind(name, "client", self.client(process))?))
+    }
+
     /// Returns the process of this name, or all servers of the cluster of this name.
     pub(in crate::world) fn find_all(&self, name: &str) -> Result<Vec<ProcId>, InputError> {
         match (self.process(name), self.cluster_index(name)) {
@@ -129,8 +141,7 @@ impl World {
         cluster: &str,
         fallbacks: &[String],
     ) -> Result<(ProcId, usize, Vec<usize>), InputError> {
-        let process = self.find("client", client)?;
-        of_kind(client, "client", self.client(process))?;
+        let (process, _) = self.find_client(client)?;
         let (home, mut others) = (self.find_cluster(cluster)?, Vec::new());
         for name in fallbacks {
             let other = self.find_cluster(name)?;
@@ -220,8 +231,7 @@ impl World {
         knob: &str,
         value: &str,
     ) -> Result<(ProcId, Behaviour), InputError> {
-        let process = self.find("client", name)?;
-        let client = of_kind(name, "client", self.client(process))?;
+        let (process, client) = self.find_client(name)?;
         let program = of_kind(name, "client with settings", client.program())?;
         let mut behaviour = (**program.behaviour()).clone();
         behaviour.set(knob, value).map_err(|why| {
@@ -237,8 +247,7 @@ impl World {
     pub fn check(&self, input: &Input) -> Result<(), InputError> {
         match input {
             Input::Call { client, .. } => {
-                let process = self.find("client", client)?;
-                of_kind(client, "client", self.client(process))?;
+                let (process, _) = self.find_client(client)?;
                 match self.sim.state(process) {
                     Some(ProcState::Down) => Err(InputError::NotRunning(client.clone())),
                     _ => Ok(()),
@@ -253,8 +262,7 @@ impl World {
                 self.destination(client, cluster, fallbacks).map(|_| ())
             }
             Input::SetBehaviour { client, behaviour } => {
-                let process = self.find("client", client)?;
-                of_kind(client, "client", self.client(process))?;
+                self.find_client(client)?;
                 behaviour.check().map_err(|why| {
                     InputError::Client(TopologyError::Behaviour { client: client.clone(), why })
                 })

@@ -92,7 +92,7 @@ impl Count {
             },
             Self::Unanswered => Row {
                 label: "Unanswered",
-                meaning: "No answer came in 5 s. The publisher cannot tell whether the message was stored.",
+                meaning: "No answer came in time. The publisher cannot tell whether the message was stored.",
                 moment: |message| {
                     (message.outcome == Outcome::Unanswered).then_some(message.answered)
                 },

@@ -192,7 +192,8 @@ impl TrackedMessage {
         self.placements.iter().filter(|placement| !placement.is_copy)
     }
 
-    pub(super) fn is_acknowledged(&self) -> bool {
+    /// Returns whether its publisher got an ack.
+    pub fn is_acknowledged(&self) -> bool {
         self.outcome == Outcome::Acknowledged
     }
 

@@ -20,6 +20,7 @@ mod gauges;
 mod messages;
 mod outages;
 mod placements;
+mod programs;
 mod publishes;
 mod record;
 mod series;
@@ -30,7 +31,7 @@ mod whereabouts;
 
 use std::sync::Arc;
 
-use crate::kernel::{Span, Time};
+use crate::kernel::{ProcId, Span, Time};
 use crate::world::{StreamView, World};
 
 use messages::{MessageId, Messages};
@@ -44,6 +45,9 @@ pub use outages::Outage;
 pub(super) use record::Record;
 pub use series::Measure;
 pub use whereabouts::AckedMessage;
+
+/// The number of the latest messages among which those of an application are searched.
+const LATEST: usize = 200;
 
 /// The results of a run, up to a moment. Cheap to clone.
 #[derive(Debug, Clone, Default)]
@@ -217,6 +221,13 @@ impl World {
                 message.placements.iter().any(is_it)
                     && message.repeated_ack().is_some_and(|moment| moment.at == at)
             })
+    }
+
+    /// Returns the messages that an application has published to streams lately, newest first. Costs next to
+    /// nothing.
+    pub fn latest_messages_of(&self, app: ProcId) -> impl Iterator<Item = &TrackedMessage> {
+        let all = self.record.iter().flat_map(|record| record.messages.newest_first());
+        all.take(LATEST).filter(move |message| message.client.as_deref() == Some(self.name(app)))
     }
 
     /// Returns the messages that are stored twice. Costs next to nothing.

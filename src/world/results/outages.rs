@@ -8,7 +8,7 @@ use crate::kernel::{Span, Time};
 use super::Moment;
 
 /// A publisher that pauses for longer than this has stopped trying, so the outage ends with its last failure.
-const PAUSE: Span = Span::secs(10);
+pub(super) const PAUSE: Span = Span::secs(10);
 /// The number of outages that are kept.
 const LONGEST: usize = 20;
 

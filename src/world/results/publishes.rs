@@ -15,15 +15,13 @@ use super::failovers::Failovers;
 use super::messages::{MessageId, Messages, Promise, StreamKey, digest};
 use super::outages::Outages;
 use super::placements::Placements;
+use super::programs::{Awaited, SHORTEST_TIMEOUT, earliest_timeout};
 use super::subjects::Subjects;
 use super::{Moment, Outcome, TrackedMessage};
 
 /// The time for which a client waits for an ack. Frames do not show when it gives up; this is the default of
 /// nats.go, nats-py and the simulated clients.
 const TIMEOUT: Span = Span::secs(5);
-/// The shortest timeout that a client is assumed to have. Equal publishes that follow each other sooner are
-/// sent without waiting, and are not retries.
-const SHORTEST_TIMEOUT: Span = Span::millis(500);
 
 /// What connects a publish with its answer and with the message that a stream stores.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -86,6 +84,7 @@ pub(super) struct Publishes {
     last: BTreeMap<ProcId, AttemptKey>,
     /// For each client, the time and the subject of the last publish that got an ack, and the ack's time.
     last_acks: BTreeMap<ProcId, ((Time, u64), Time)>,
+    awaited: Awaited,
     pub subjects: Subjects,
     pub outages: Outages,
 }
@@ -150,7 +149,15 @@ impl Publishes {
             }
         }
         let link = Link::of(message);
-        self.deadlines.insert((world.now() + TIMEOUT, event), link.clone());
+        let mut deadline = world.now() + TIMEOUT;
+        if let (Some(program), Link::Reply(reply), true) =
+            (world.program(client), &link, attempt.is_awaited)
+        {
+            deadline = deadline.max(earliest_timeout(program, world.now()).unwrap_or(deadline));
+            let key = (client, Arc::clone(&attempt.stream), event);
+            self.awaited.add(key, Arc::clone(reply), world.now());
+        }
+        self.deadlines.insert((deadline, event), link.clone());
         self.last.insert(client, (link.clone(), event));
         self.attempts.insert((link, event), attempt);
     }
@@ -232,7 +239,7 @@ impl Publishes {
     /// is their first ack.
     pub(super) fn arrived(
         &mut self,
-        (messages, failovers): (&mut Messages, &Failovers),
+        (messages, placements, failovers): (&mut Messages, &mut Placements, &Failovers),
         (client, sent): (ProcId, EventId),
         moment: Moment,
     ) -> Option<(Span, u64)> {
@@ -242,6 +249,7 @@ impl Publishes {
         let waits = |attempt: &Attempt| attempt.is_awaited || attempt.batch.is_some();
         let key = self.linked(&link).find(|(_, one)| one.client == client && waits(one))?.0.clone();
         let attempt = self.attempts.remove(&key)?;
+        self.awaited.remove(client, &attempt.stream, key.1);
         if attempt.is_shared && attempt.batch.is_none() {
             self.attempts.insert(key, Attempt { is_awaited: false, ..attempt.clone() });
         }
@@ -249,6 +257,10 @@ impl Publishes {
             self.fail(messages, &attempt, Outcome::Rejected("no responders".into()), moment);
             return None;
         };
+        // A stream answers in order, so the program has given up on these, and gone on.
+        for (reply, event) in self.awaited.overdue_at(client, &attempt.stream, attempt.sent.at) {
+            self.give_up(messages, placements, &(Link::Reply(reply), event), moment);
+        }
         self.outages.answered(attempt.publisher(), attempt.sent.at, moment.at);
         // A promoted mirror answers in place of its origin, which may have another name.
         for (_, origin) in attempt.stored_in.iter().flat_map(|stream| failovers.origins_of(stream))
@@ -355,6 +367,19 @@ impl Publishes {
         }
     }
 
+    /// Gives up the overdue publishes of a program that has no timeout left.
+    pub(super) fn program_rests(
+        &mut self,
+        messages: &mut Messages,
+        placements: &mut Placements,
+        program: ProcId,
+        moment: Moment,
+    ) {
+        for (reply, event) in self.awaited.all_overdue_at(program, moment.at) {
+            self.give_up(messages, placements, &(Link::Reply(reply), event), moment);
+        }
+    }
+
     fn give_up(
         &mut self,
         messages: &mut Messages,
@@ -363,6 +388,7 @@ impl Publishes {
         moment: Moment,
     ) {
         let Some(attempt) = self.attempts.get_mut(key) else { return };
+        self.awaited.remove(attempt.client, &attempt.stream, key.1);
         if !std::mem::take(&mut attempt.is_awaited) {
             if attempt.batch.is_none() {
                 self.attempts.remove(key);

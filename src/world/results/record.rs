@@ -3,12 +3,14 @@
 
 use std::sync::Arc;
 
+use crate::client::program::ProgramNote;
 use crate::client::{self, Call};
 use crate::jetstream::stream::Publication;
 use crate::kernel::{DropReason, EventId, OneShotFault, ProcId, Time};
+use crate::nats::Message;
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{self, Frame};
-use crate::world::{Event, EventKind, Input, Note, World};
+use crate::world::{Event, EventKind, Input, NodeInput, Note, World};
 
 use super::failovers::Failovers;
 use super::faults::FaultSpans;
@@ -114,6 +116,10 @@ impl Record {
                 self.twins.retain(|set| Some(*set) != event.cause);
                 self.faults_changed |= is_twin;
                 publishes.read_publish((world, messages), (place, event.id), message, is_twin);
+                if world.program(place).is_some() {
+                    self.waits.read_publish(world, &publishes.subjects, place, message);
+                    self.read_pull(world, place, message);
+                }
             }
             EventKind::Sent { frame: Frame::Server(ServerOp::Msg { message, .. }), .. } => {
                 match message.reply {
@@ -123,7 +129,7 @@ impl Record {
             }
             EventKind::Arrived { sent, .. } => {
                 if let Some((latency, count)) =
-                    publishes.arrived((messages, failovers), (place, *sent), moment)
+                    publishes.arrived((messages, placements, failovers), (place, *sent), moment)
                 {
                     self.buckets.add_acks(moment.at, latency, count);
                 }
@@ -144,9 +150,39 @@ impl Record {
                 let record = (world, &publishes.subjects, &mut publishes.outages);
                 self.waits.read_note(record, place, note);
                 self.read_work(world, place, note);
+                if matches!(note, client::Note::Program(ProgramNote::Done { .. })) {
+                    self.read_turn(world, place, true);
+                }
             }
+            EventKind::Input(NodeInput::Program(_)) => self.read_turn(world, place, false),
             _ => {}
         }
+    }
+
+    /// Reads a program's state after an input or the end of a fragment, in case it has stopped waiting.
+    fn read_turn(&mut self, world: &World, process: ProcId, is_done: bool) {
+        let Self { messages, publishes, placements, waits, .. } = self;
+        let (Some(program), moment) = (world.program(process), Moment::of(world)) else { return };
+        if program.is_busy(moment.at) {
+            return;
+        }
+        waits.program_rests(&mut publishes.outages, process, moment.at);
+        if program.has_ended() {
+            publishes.client_ended(messages, placements, process, moment);
+        } else if is_done || program.turns().ends_with_timer() {
+            publishes.program_rests(messages, placements, process, moment);
+        }
+    }
+
+    /// Reads a message of a program, in case it turns to a consumer.
+    fn read_pull(&mut self, world: &World, program: ProcId, message: &Message) {
+        let names = message.subject.strip_prefix("$JS.API.CONSUMER.MSG.NEXT.");
+        let Some((stream, consumer)) = names.and_then(|names| names.split_once('.')) else {
+            return;
+        };
+        let Self { messages, placements, failovers, teams, .. } = self;
+        let key = ((world.jetstream_of(program), stream.into()), consumer.into());
+        teams.read_work((world, messages, placements, failovers), (program, key), None);
     }
 
     /// Reads a note of a client, in case it is a worker that turns to its consumer.

@@ -1,16 +1,22 @@
 //! Publishes that wait because their client has no connection. No frame shows them, but their publisher
-//! feels the outage from the call on.
+//! feels the outage from the call on. The calls of a user's program are not known: one that was publishing
+//! and is still at work counts as waiting from the loss of its connection.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::{Call, Note, OpId};
 use crate::kernel::{ProcId, Time};
+use crate::nats::Message;
 use crate::world::World;
 
 use super::Moment;
-use super::outages::{Outages, Publisher};
+use super::outages::{Outages, PAUSE, Publisher};
+use super::programs::SHORTEST_TIMEOUT;
 use super::subjects::Subjects;
+
+/// The operation that stands for all calls of a program. Those of a client count from 1.
+const OF_PROGRAM: OpId = OpId(0);
 
 /// The publishes that wait for a connection.
 #[derive(Debug, Clone, Default)]
@@ -20,9 +26,32 @@ pub(super) struct Waits {
     is_connected: BTreeMap<ProcId, bool>,
     /// The publishes, each with the moment of its call.
     open: Arc<BTreeMap<(ProcId, OpId), (Publisher, Moment)>>,
+    /// For each program, its last publish that asked for an ack, and the time of that.
+    publishing: BTreeMap<ProcId, (Publisher, Time)>,
 }
 
 impl Waits {
+    /// Reads a message that a program sends.
+    pub(super) fn read_publish(
+        &mut self,
+        world: &World,
+        subjects: &Subjects,
+        program: ProcId,
+        message: &Message,
+    ) {
+        let publisher = publisher_to(world, subjects, program, &message.subject);
+        if let Some(publisher) = publisher.filter(|_| message.reply.is_some()) {
+            self.publishing.insert(program, (publisher, world.now()));
+        }
+    }
+
+    /// Ends the wait of a program that is no longer at work.
+    pub(super) fn program_rests(&mut self, outages: &mut Outages, program: ProcId, now: Time) {
+        if self.publishing.remove(&program).is_some() {
+            self.end(outages, now, |(other, _)| other == program);
+        }
+    }
+
     /// Reads a note of a client.
     pub(super) fn read_note(
         &mut self,
@@ -37,6 +66,13 @@ impl Waits {
             }
             Note::Disconnected { .. } => {
                 self.is_connected.insert(client, false);
+                if let Some((publisher, at)) = self.publishing.get(&client)
+                    && world.now() <= *at + PAUSE
+                    && world.connected_to(client).is_none()
+                {
+                    let wait = (publisher.clone(), Moment::of(world));
+                    Arc::make_mut(&mut self.open).entry((client, OF_PROGRAM)).or_insert(wait);
+                }
             }
             Note::OpStarted { op, .. } | Note::Retried { op, .. }
                 if self.is_connected.get(&client) != Some(&true) =>
@@ -57,6 +93,7 @@ impl Waits {
     pub(super) fn client_ended(&mut self, outages: &mut Outages, client: ProcId, now: Time) {
         self.end(outages, now, |(other, _)| other == client);
         self.is_connected.remove(&client);
+        self.publishing.remove(&client);
     }
 
     /// Ends all waits, so that the results include those that still last.
@@ -67,7 +104,9 @@ impl Waits {
     /// Ends some waits. Each counts as a publish that has failed from its call until now.
     fn end(&mut self, outages: &mut Outages, now: Time, ends: impl Fn((ProcId, OpId)) -> bool) {
         Arc::make_mut(&mut self.open).retain(|key, (publisher, called)| {
-            if ends(*key) && called.at < now && self.is_connected.contains_key(&key.0) {
+            // A program that is soon connected again may not have made a call meanwhile.
+            let is_felt = key.1 != OF_PROGRAM || called.at + SHORTEST_TIMEOUT <= now;
+            if ends(*key) && is_felt && called.at < now && self.is_connected.contains_key(&key.0) {
                 outages.failed(publisher.clone(), *called, now);
             }
             !ends(*key)
@@ -82,6 +121,16 @@ fn publisher(world: &World, subjects: &Subjects, client: ProcId, op: OpId) -> Op
     else {
         return None;
     };
-    let (stream, config) = subjects.stream_for(world.jetstream_of(client), &message.subject)?;
+    publisher_to(world, subjects, client, &message.subject)
+}
+
+/// Returns a client and the stream that takes a subject, if that stream answers.
+fn publisher_to(
+    world: &World,
+    subjects: &Subjects,
+    client: ProcId,
+    subject: &str,
+) -> Option<Publisher> {
+    let (stream, config) = subjects.stream_for(world.jetstream_of(client), subject)?;
     (!config.no_ack).then(|| (world.name(client).into(), Arc::clone(stream)))
 }

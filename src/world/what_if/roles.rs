@@ -292,5 +292,5 @@ fn has(side: &str, name: &str) -> bool {
 
 /// Returns the server that an app is connected to.
 fn server_of(world: &World, app: &str) -> Option<ProcId> {
-    world.client(world.process(app)?)?.connection().connected_to()
+    world.connected_to(world.process(app)?)
 }

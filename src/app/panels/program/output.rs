@@ -22,6 +22,9 @@ pub(super) fn StateLine(
     let (player, drafts) = (expect_context::<PlayerHandle>(), expect_context::<Drafts>());
     let progress = player.runtime_progress;
     let sentence = Memo::new(move |_| {
+        if let Some(rerun) = player.model.with(|model| model.programs.rerun.clone()) {
+            return rerun;
+        }
         let (name, draft) = (drafts.name.read(), drafts.draft.read());
         match (progress.get(), &*drafts.program.read()) {
             (Some(share), _) if share < 1.0 => format!("Loading {}…", draft.language.label()),

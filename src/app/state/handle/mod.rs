@@ -179,7 +179,7 @@ impl PlayerHandle {
     /// Returns the text of a link to the current moment.
     pub(crate) fn share_link(self) -> String {
         let own = || self.state.with_value(|state| state.player.link(state.scene.clone()));
-        self.pair_link().unwrap_or_else(own).encode()
+        self.pair_link().map_or_else(own, |link| link.or_only_code(Link::decode)).encode()
     }
 
     /// Returns the text of a link to the beginning of this branch, with everything that follows; none in a

@@ -156,7 +156,7 @@ fn are_all(cx: &Context<'_>) -> bool {
 /// Returns whether the cluster has apps that could move to another one.
 fn leaves_apps_behind(cx: &Context<'_>) -> bool {
     let world = cx.names().world();
-    let mut homes = world.clients().map(|(id, ..)| world.home_of(id));
+    let mut homes = world.apps().map(|app| world.home_of(app));
     world.topology().clusters.len() > 1 && homes.any(|home| home == Some(cx.cluster()))
 }
 

@@ -1,7 +1,8 @@
 //! The playback's part in running programs: it owns their workers, with the timeline.
 
+use crate::client::program::ProgramInput;
 use crate::view::player::highlights::Cursor;
-use crate::world::{WorkerCommand, Workers};
+use crate::world::{Input, WorkerCommand, Workers};
 
 use super::Playback;
 
@@ -28,6 +29,24 @@ impl Playback {
             self.seek(end.position);
             self.timeline.idle_until(end.at);
             self.poll_lesson();
+        }
+    }
+
+    /// Does the same only if the user misses nothing: no moment follows, and the programs only wait.
+    pub(crate) fn catch_up_with_waiting_programs(&mut self) {
+        let (timeline, here) = (&self.timeline, self.timeline.world().position());
+        let mut later = timeline.inputs().iter().rev().take_while(|logged| logged.position >= here);
+        let only_waits = later.all(|logged| match &logged.input {
+            Input::Program { does: ProgramInput::Reply(reply), .. } => {
+                reply.acts.iter().all(|act| act.kind.is_waiting())
+            }
+            _ => false,
+        });
+        let is_free = !self.is_in_lesson() && !timeline.is_on_talk();
+        if only_waits && is_free && timeline.moments().after(here).is_empty() {
+            let keeps_playing = self.keeps_playing;
+            self.catch_up_with_programs();
+            self.keeps_playing = keeps_playing;
         }
     }
 }

@@ -1,7 +1,8 @@
 //! A page with workers that stand in for the real runtimes. Their language has a statement on each line:
-//! `connect`, `order` (publishes, and prints whether an ack came), `sleep MS`, `block MS` (like Python's
-//! `time.sleep`), `print TEXT`, `again` (goes back to line 2), `spin` (never replies) and `luck` (prints as
-//! often as workers were started, which is not repeatable).
+//! `connect`, `order` (publishes, and prints whether an ack came), `listen` (subscribes, and waits for ever),
+//! `send LINE|LINE`, `sleep MS`, `block MS` (like Python's `time.sleep`), `print TEXT`, `again` (goes back to
+//! line 2), `spin` (never replies) and `luck` (prints as often as workers were started, which is not
+//! repeatable).
 
 use std::collections::BTreeMap;
 
@@ -13,11 +14,13 @@ use crate::view::{Player, PlayerCommand, ProgramCommand};
 use crate::world::{WorkerCommand, WorkerId, World, scenes};
 
 const PING_EVERY: Span = Span::secs(120);
+const REDIAL: Span = Span::secs(2);
 const ACK_TIMEOUT: Span = Span::secs(2);
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Wait {
     Info,
+    Ever,
     Ack(Time),
     Until(Time),
 }
@@ -30,7 +33,10 @@ pub(crate) struct Worker {
     at: Option<Source>,
     wait: Option<Wait>,
     conn: u32,
+    orders: u32,
+    is_connected: bool,
     ping: Option<Time>,
+    redial: Option<Time>,
     now: Time,
     acts: Vec<Act>,
 }
@@ -50,6 +56,9 @@ impl Worker {
             self.ping = Some(self.now + PING_EVERY);
             self.send("PING\r\n");
         }
+        if self.redial.take_if(|at| *at <= self.now).is_some() {
+            self.connect();
+        }
         match self.wait {
             Some(Wait::Ack(at)) if at <= self.now => self.end_wait("timeout"),
             Some(Wait::Until(at)) if at <= self.now => self.wait = None,
@@ -62,8 +71,10 @@ impl Worker {
             Some(Wait::Ack(at) | Wait::Until(at)) => Some(at),
             _ => None,
         };
-        let (acts, until) =
-            (std::mem::take(&mut self.acts), timer.into_iter().chain(self.ping).min());
+        let (acts, until) = (
+            std::mem::take(&mut self.acts),
+            timer.into_iter().chain(self.ping).chain(self.redial).min(),
+        );
         serde_json::to_string(&Reply { acts, until, waits: self.at }).ok()
     }
 
@@ -78,10 +89,12 @@ impl Worker {
                 self.lines.clear();
             }
             Event::File { name, .. } => self.print(&name),
-            Event::Closed { .. } => self.connect(),
+            Event::Closed { .. } if std::mem::take(&mut self.is_connected) => self.connect(),
+            Event::Closed { .. } => self.redial = Some(self.now + REDIAL),
             Event::Bytes { bytes, .. } if bytes.starts_with(b"INFO") => {
-                self.send("CONNECT {\"verbose\":false}\r\nSUB _INBOX.a 1\r\n");
+                self.send("CONNECT {\"verbose\":false}\r\nSUB _INBOX.a.* 1\r\n");
                 self.ping = Some(self.now + PING_EVERY);
+                self.is_connected = true;
                 self.wait.take_if(|wait| *wait == Wait::Info);
             }
             Event::Bytes { bytes, .. } if bytes.starts_with(b"PING") => self.send("PONG\r\n"),
@@ -107,9 +120,15 @@ impl Worker {
                 self.wait = Some(Wait::Info);
             }
             "order" => {
-                self.send("PUB orders.new _INBOX.a 2\r\nhi\r\n");
+                self.orders += 1;
+                self.send(&format!("PUB orders.new _INBOX.a.{} 2\r\nhi\r\n", self.orders));
                 self.wait = Some(Wait::Ack(self.now + ACK_TIMEOUT));
             }
+            "listen" => {
+                self.send("SUB news 2\r\n");
+                self.wait = Some(Wait::Ever);
+            }
+            "send" => self.send(&format!("{}\r\n", rest.replace('|', "\r\n"))),
             "sleep" => self.wait = Some(Wait::Until(self.now + span)),
             "block" => self.now += span,
             "print" => self.print(rest),
@@ -133,8 +152,12 @@ impl Worker {
         self.act(ActKind::Output { stream: Stream::Stdout, text: format!("{text}\n").into() });
     }
 
-    fn send(&mut self, text: &'static str) {
-        self.act(ActKind::Bytes { conn: self.conn, bytes: text.into(), source: self.at });
+    fn send(&mut self, text: &str) {
+        self.act(ActKind::Bytes {
+            conn: self.conn,
+            bytes: text.to_owned().into(),
+            source: self.at,
+        });
     }
 
     fn act(&mut self, kind: ActKind) {

@@ -1,7 +1,9 @@
 //! The user's programs, with workers that follow a script.
 
+mod as_apps;
 mod exercise;
 pub(crate) mod fake;
+mod results;
 
 use crate::client::object::Content;
 use crate::client::program::{Source, Stream};
@@ -26,6 +28,10 @@ fn ran(code: &str) -> Page {
     page.start(code);
     page.settle();
     page
+}
+
+fn run(page: &mut Page, code: &str) {
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: code.to_owned() });
 }
 
 fn stop(page: &mut Page) {
@@ -288,6 +294,7 @@ fn code_from_a_link_waits_for_run_and_the_world_does_not_wait_for_it() {
     let link = Link::decode(&page.player.link(scene()).encode()).unwrap();
     let mut other = Page::of(Player::for_link(&link).unwrap());
     assert!(link.is_reproduced_by(other.player.world()));
+    assert_eq!(other.player.view_model().notice, None);
     let later = other.player.reached() + Span::secs(5);
     other.go_to(later);
     apply(&mut other, Input::HealAll);
@@ -312,6 +319,10 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     let mut other = Page::of(Player::for_link(&link).unwrap());
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!((other.program().fragments.len(), &*other.printed()), (2, ""));
+    let (saved, shown) = page.player.save(scene()).unwrap();
+    for player in [&mut other.player, &mut Player::restore(&saved, shown, false).unwrap()] {
+        assert!(player.view_model().notice.unwrap().contains("only its code"));
+    }
     other.command(ProgramCommand::Continue { program: NAME.to_owned() });
     other.go_to(other.player.reached() + Span::millis(20));
     assert!(other.printed().starts_with(&format!("ack\n{noise}\n")));

@@ -1,0 +1,57 @@
+//! The publishes for which a user's program waits. Its timeouts are in its code, where the results cannot see
+//! them, so they are inferred from what it does.
+
+use std::sync::Arc;
+
+use crate::client::program::UserProgram;
+use crate::jetstream::cow::CowMap;
+use crate::kernel::{EventId, ProcId, Span, Time};
+use crate::nats::Subject;
+
+/// The shortest timeout that a client is assumed to have. Equal publishes that follow each other sooner are
+/// sent without waiting, and are not retries.
+pub(super) const SHORTEST_TIMEOUT: Span = Span::millis(500);
+/// The longest one. A later timer is taken for the ping of its library.
+const LONGEST_TIMEOUT: Span = Span::secs(60);
+
+/// The publishes of programs that have no answer yet, by program, stream and the event that sent them. Each
+/// has its reply subject and its time.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Awaited(CowMap<(ProcId, Arc<str>, EventId), (Subject, Time)>);
+
+/// Returns the time before which a program cannot give up a publish that it sends now, if that is known.
+pub(super) fn earliest_timeout(program: &UserProgram, now: Time) -> Option<Time> {
+    program.next_timer().filter(|at| *at <= now + LONGEST_TIMEOUT)
+}
+
+impl Awaited {
+    pub(super) fn add(&mut self, key: (ProcId, Arc<str>, EventId), reply: Subject, sent: Time) {
+        self.0.insert(key, (reply, sent));
+    }
+
+    pub(super) fn remove(&mut self, program: ProcId, stream: &Arc<str>, event: EventId) {
+        self.0.remove(&(program, Arc::clone(stream), event));
+    }
+
+    /// Returns a program's publishes to a stream that may have timed out at this time, oldest first.
+    pub(super) fn overdue_at(
+        &self,
+        program: ProcId,
+        stream: &Arc<str>,
+        at: Time,
+    ) -> Vec<(Subject, EventId)> {
+        let from = self.0.iter_from(&(program, Arc::clone(stream), EventId(0)));
+        let own = from.take_while(|((by, to, _), (_, sent))| {
+            *by == program && to == stream && *sent + SHORTEST_TIMEOUT <= at
+        });
+        own.map(|((.., event), (reply, _))| (Arc::clone(reply), *event)).collect()
+    }
+
+    /// Does the same for all streams.
+    pub(super) fn all_overdue_at(&self, program: ProcId, at: Time) -> Vec<(Subject, EventId)> {
+        let from = self.0.iter_from(&(program, Arc::from(""), EventId(0)));
+        let own = from.take_while(|((by, ..), _)| *by == program);
+        let overdue = own.filter(|(_, (_, sent))| *sent + SHORTEST_TIMEOUT <= at);
+        overdue.map(|((.., event), (reply, _))| (Arc::clone(reply), *event)).collect()
+    }
+}
