@@ -4,10 +4,10 @@ use crate::kernel::{ProcId, Span};
 use crate::view::PlayerCommand;
 use crate::view::model::{LinkState, ProgramState};
 use crate::world::Input;
-use crate::world::faults::{CRASH, CUT};
+use crate::world::faults::{CRASH, CUT, POWER_CUT};
 
 use super::fake::Page;
-use super::{FOR_EVER, NAME, TWO_ORDERS, apply, ran, seek_last_order, stop};
+use super::{FOR_EVER, NAME, TWO_ORDERS, apply, ran, run, seek_last_order, stop};
 
 /// Returns the program's lines: the server, the state, and whether it is connected there.
 fn lines(page: &mut Page) -> Vec<(ProcId, LinkState, bool)> {
@@ -68,6 +68,38 @@ fn a_heal_keeps_its_mark_while_a_program_goes_on() {
     assert!(moments > marks.len(), "not all {moments} moments have a mark");
     let captions: Vec<&String> = marks.iter().filter_map(|mark| mark.caption.as_ref()).collect();
     assert!(captions.iter().any(|text| text.contains("work again")), "{captions:#?}");
+}
+
+/// Returns whether the picture of the streams has these words.
+fn shows(page: &mut Page, words: &str) -> bool {
+    format!("{:?}", page.player.view_model().stage.tapes).contains(words)
+}
+
+#[test]
+fn its_chunks_are_an_upload_until_it_ends() {
+    let mut page = ran("connect");
+    page.player.enter("nats object add files");
+    page.settle();
+    run(&mut page, &format!("send PUB $O.files.C.{} 2|hi\nlisten", "n".repeat(22)));
+    page.settle();
+    assert!(shows(&mut page, "so far"));
+    stop(&mut page);
+    page.settle();
+    assert!(shows(&mut page, "orphaned"));
+}
+
+#[test]
+fn a_stream_says_that_it_has_lost_its_message() {
+    let mut page = ran("connect");
+    // The stream itself is on the disks by then.
+    page.go_to(page.player.reached() + Span::secs(125));
+    run(&mut page, "order");
+    page.settle();
+    for input in [POWER_CUT.at("us-east"), Input::Restart { process: "us-east".to_owned() }] {
+        apply(&mut page, input);
+        page.settle();
+    }
+    assert!(shows(&mut page, "1 acknowledged message lost") || shows(&mut page, "1 lost"));
 }
 
 #[test]
