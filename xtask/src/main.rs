@@ -136,7 +136,7 @@ fn run(task: Task) -> Result<()> {
 }
 
 fn swarm(sh: &Shell, seeds: u64, first: u64) -> Result<()> {
-    cmd!(sh, "cargo test --locked --no-default-features --profile swarm")
+    util::cargo(sh, "test")
         .args(["--quiet", "--test=swarm", "every_world", "--", "--nocapture"])
         .env("SWARM_SEEDS", seeds.to_string())
         .env("SWARM_FIRST", first.to_string())
