@@ -19,6 +19,8 @@ pub struct Values<'a> {
     pub now: Time,
     /// The request, if the message is a reply.
     pub request: Option<&'a str>,
+    /// Its subject, whose tokens are `{{0}}`, `{{1}}` and so on.
+    pub subject: &'a str,
 }
 
 /// Fills in the functions of a text. Unknown ones stay unchanged.
@@ -60,6 +62,7 @@ fn evaluate(call: &str, values: &Values<'_>, rng: &mut Rng) -> Option<String> {
             let length = one.min(other) + rng.below(one.abs_diff(other) + 1);
             rng.base62(usize::try_from(length).unwrap_or(LONGEST).min(LONGEST))
         }
+        [index] => values.subject.split_terminator('.').nth(index.parse().ok()?)?.to_owned(),
         _ => return None,
     })
 }

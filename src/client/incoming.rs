@@ -124,7 +124,7 @@ impl Client {
         }
         let (total, own, max) = (record.received_total, record.own, record.call.max());
         let (reply, payload) = (message.reply.clone(), message.payload.clone());
-        let mut is_last = false;
+        let (subject, mut is_last) = (Arc::clone(&message.subject), false);
         if record.call.reading().is_some_and(|reading| reading.to_end) {
             let whole = record.part_of;
             record.progress.replies.push(message);
@@ -139,7 +139,7 @@ impl Client {
                 self.events.push_back((note, AppEvent::Message { op, message }));
             }
         }
-        let next = self.answer(cx, op, reply, payload);
+        let next = self.answer(cx, op, &subject, reply, payload);
         if is_last {
             self.end(cx, op, Outcome::Ended { messages: total });
         }
@@ -180,6 +180,7 @@ impl Client {
         &mut self,
         cx: &mut Context<'_>,
         id: OpId,
+        subject: &str,
         reply: Option<Subject>,
         payload: bytes::Bytes,
     ) -> Next {
@@ -203,8 +204,13 @@ impl Client {
                     // The CLI counts requests from zero.
                     let count = received.saturating_sub(1).to_string();
                     let (request, now) = (String::from_utf8_lossy(&payload), op.cx.now());
-                    let values =
-                        Values { count: &count, id_suffix: "", now, request: Some(&request) };
+                    let values = Values {
+                        count: &count,
+                        id_suffix: "",
+                        now,
+                        request: Some(&request),
+                        subject,
+                    };
                     cli_template::fill(body, &values, op.cx.rng())
                 });
                 let payload = filled.map_or(payload, Into::into);

@@ -88,6 +88,9 @@ impl Contexts {
         if line.domain().is_none() && !context.jetstream_domain.is_empty() {
             line.set("js-domain", &context.jetstream_domain);
         }
+        if line.script.is_some() {
+            notes.extend(unknown_places(line, world));
+        }
         line.set("@region", region_of(line.client.as_deref().unwrap_or(console), world));
         notes
     }
@@ -218,6 +221,32 @@ pub(super) fn ignored_flags(line: &Invocation) -> Vec<String> {
         (!names.is_empty()).then(|| format!("{why}Ignored: {}.", names.join(", ")))
     });
     notes.collect()
+}
+
+/// Returns notes on the cluster, the tags and the domain of a line that this world lacks. A tutorial has
+/// servers of its own, and the server's errors do not say which ones there are.
+fn unknown_places(line: &Invocation, world: &World) -> Vec<String> {
+    let mut notes = Vec::new();
+    if let Some(name) =
+        line.text("cluster").filter(|name| !regions(world).any(|it| it.contains(name)))
+    {
+        let known = regions(world).collect::<Vec<_>>().join(", ");
+        notes.push(format!(
+            "There is no cluster {name} here. Leave out --cluster, or name one of: {known}."
+        ));
+    }
+    let is_known = |tag: &&String| {
+        world
+            .servers()
+            .any(|(id, _, it)| it.config().tags.get(&id).is_some_and(|tags| tags.contains(*tag)))
+    };
+    if let Some(tag) = line.all("tag").iter().chain(line.all("tags")).find(|tag| !is_known(tag)) {
+        notes.push(format!("No server here has the tag {tag}."));
+    }
+    if let Some(name) = line.domain().filter(|name| world.cluster_with_domain(name).is_none()) {
+        notes.push(format!("There is no JetStream domain {name} here. Leave out --js-domain."));
+    }
+    notes
 }
 
 fn regions(world: &World) -> impl Iterator<Item = &str> {

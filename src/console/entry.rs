@@ -129,6 +129,14 @@ impl Entry {
             .unwrap_or((&self.client, &self.line))
     }
 
+    /// Returns the operations that it has issued.
+    pub(super) fn ops(&self) -> &[IssuedOp] {
+        match &self.what {
+            EntryKind::Script { ops, .. } => ops,
+            EntryKind::Fixed(_) | EntryKind::Applied(_) => &[],
+        }
+    }
+
     /// Returns whether the world has reached the line at a position.
     pub fn is_visible_at(&self, position: u64) -> bool {
         match self.what {

@@ -10,7 +10,6 @@ use super::echo::echo;
 use super::format::ibytes;
 use super::growth;
 use super::line::Line;
-use super::meta_leader;
 use super::scripts::{Invocation, Verb};
 use super::table::Table;
 
@@ -42,14 +41,6 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
             return shown(text.lines().map(Line::plain).collect());
         }
         (Verb::Topology, _) => return shown(topology(world)),
-        (Verb::MetaStepDown, _) => {
-            return Some(match meta_leader::step_down(line, world) {
-                Ok((lines, input)) => {
-                    CommandResult { inputs: vec![input], ..CommandResult::fine(lines) }
-                }
-                Err(why) => CommandResult::wrong(why),
-            });
-        }
         (Verb::FaultLs, _) => return shown(faults(world)),
         (Verb::Link, Some("ls")) => {
             return match line.arg(1).map(|end| world.full_name(end)).transpose() {

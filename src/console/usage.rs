@@ -137,16 +137,19 @@ impl UsageError {
             path => format!("See 'nats help {}'.", path.join(" ")),
         };
         match self {
+            // Many tutorials have the syntax of natscli 0.1: `nats bench SUBJECT --pub 1`.
+            Self::UnknownCommand { near: None, path, .. } | Self::UnknownFlag { path, .. }
+                if path[..] == ["bench"] =>
+            {
+                let hint =
+                    "Newer versions of the CLI take a command first: `nats bench pub SUBJECT`";
+                Some(hint.to_owned())
+            }
             Self::UnknownCommand { near: Some(near), path, .. } => {
                 let path: Vec<&str> = path.iter().copied().chain([*near]).collect();
                 let nats = path.first().map_or("", |word| before(word));
                 Some(format!("Did you mean '{nats}{}'?", path.join(" ")))
             }
-            // Many tutorials have the syntax of natscli 0.1: `nats bench SUBJECT --pub 1`.
-            Self::UnknownCommand { path, .. } if path[..] == ["bench"] => Some(
-                "Newer versions of the CLI take a command first: `nats bench pub SUBJECT`"
-                    .to_owned(),
-            ),
             Self::UnknownFlag { near: Some(near), .. } => Some(format!("Did you mean '--{near}'?")),
             Self::NotOneOf { near: Some(near), .. } => Some(format!("Did you mean '{near}'?")),
             Self::UnknownCommand { path, .. }
@@ -298,9 +301,10 @@ Args:
   [<body>]   What to answer; {{Request}} or no text is the request
 
 Flags:
-      --echo          Answer with the request itself
-  -q, --queue=VALUE   The queue group (default NATS-RPLY-22)
-      --count=NUMBER  End after this many requests
+      --echo           Answer with the request itself
+      --command=VALUE  Answer with the output of 'echo …'; {{1}} is the second token
+  -q, --queue=VALUE    The queue group (default NATS-RPLY-22)
+      --count=NUMBER   End after this many requests
 
 'nats help' lists the flags that all commands have.";
         assert_eq!(help(&["reply"]).join("\n"), expected);

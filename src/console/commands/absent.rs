@@ -78,7 +78,7 @@ pub(crate) fn instead_of_command(path: &[&str], word: &str) -> Option<&'static s
 pub(crate) fn instead_of_flag(name: &str) -> &'static str {
     match name {
         "interactive" => "give the changes as flags",
-        "translate" | "command" => "there are no other programs to run here",
+        "translate" => "there are no other programs to run here",
         "durable" => "use 'nats consumer add', then 'nats consumer next' or 'nats consumer sub'",
         "output" => "create it, then save its settings: add '--json > FILE' to 'info'",
         "version" => "this console follows natscli 0.4",

@@ -11,6 +11,8 @@ pub(crate) const CREDENTIALS: &[Flag] = &[
     ignored("token"),
     ignored("creds"),
     ignored("nkey"),
+    // Earlier versions have it, and tutorials on accounts use it.
+    ignored("nsc"),
     ignored("jwt"),
     ignored("seed"),
     ignored("tlscert"),

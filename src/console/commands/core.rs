@@ -95,6 +95,11 @@ pub(super) const REPLY: Command = Command {
     ],
     flags: &[&[
         Flag::new("echo", Kind::Switch, "Answer with the request itself"),
+        Flag::new(
+            "command",
+            Kind::Text,
+            "Answer with the output of 'echo …'; {{1}} is the second token",
+        ),
         Flag::new("queue", Kind::Text, "The queue group").short('q').default("NATS-RPLY-22"),
         Flag::new("count", Kind::Number, "End after this many requests"),
     ]],

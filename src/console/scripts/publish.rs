@@ -14,8 +14,8 @@ use super::run::describe_failure;
 use super::{OpView, Run, ScriptResult, Stop};
 
 /// The number of messages above which the CLI shows a progress bar instead of a line for each.
-const LINES: u32 = 20;
-/// The most messages that a line sends with a call for each: a client remembers only its latest operations.
+pub(crate) const LINES: u32 = 20;
+/// The most messages that a line sends without pauses, if each needs a call of its own.
 const MOST_CALLS: u32 = 200;
 /// The longest that the console waits for a line that sleeps. A slower one goes on in the background.
 const PATIENCE: Span = Span::secs(20);
@@ -26,16 +26,11 @@ const COUNT: &str = "{{Count}}";
 
 /// `nats pub`
 pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    let mut count = count(line);
+    let count = count(line);
     let sleep = line.span("sleep").filter(|sleep| *sleep > Span::ZERO && count > 1);
     let is_random =
         line.args.iter().chain(line.all("header")).any(|text| cli_template::is_random(text));
-    if count > MOST_CALLS && sleep.is_some() {
-        run.hint(format!(
-            "With --sleep, at most {MOST_CALLS} messages. Type the command again for more."
-        ));
-        count = MOST_CALLS;
-    } else if count > MOST_CALLS && is_random {
+    if count > MOST_CALLS && is_random && sleep.is_none() {
         run.hint(format!("With more than {MOST_CALLS} messages, all get the same random text."));
     }
     if sleep.is_some_and(|sleep| sleep.0.saturating_mul(count.into()) > PATIENCE.0) {
@@ -43,10 +38,11 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.set_continuous();
     }
     let is_told = !line.on("quiet") && count <= LINES;
-    let mut sent = 0;
+    let mut sent = u32::try_from(run.skipped()).unwrap_or(count);
+    let first = sent.saturating_add(1);
     let result = if sleep.is_some() || is_random && count <= MOST_CALLS {
-        (1..=count).try_for_each(|n| {
-            if n > 1 {
+        (first..=count).try_for_each(|n| {
+            if n > first {
                 run.pause(sleep.unwrap_or(Span::ZERO));
             }
             let now = run.at();
@@ -54,7 +50,7 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         })
     } else {
         let id_suffix = if count > 1 { COUNT } else { "" };
-        let values = Values { count: COUNT, id_suffix, now: run.at(), request: None };
+        let values = Values { count: COUNT, id_suffix, now: run.at(), ..Values::default() };
         send(run, line, &|| filled(line, &values), count, is_told).map(|()| sent = count)
     };
     // In place of the progress bar.
@@ -152,7 +148,12 @@ pub(crate) fn request(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         Ok(0) | Err(_) => u32::MAX,
         Ok(n) => n,
     };
-    for n in 1..=count(line) {
+    let is_endless = line.number("count").is_some_and(|count| count < 1);
+    let count = if is_endless { u32::MAX } else { count(line) };
+    if count > MOST_CALLS {
+        run.hint(format!("At most {MOST_CALLS} requests. Type the command again for more."));
+    }
+    for n in 1..=count.min(MOST_CALLS) {
         let message = nth(line, n, run.at());
         if !raw {
             run.log(run.at(), format!("Sending request on {}", quoted(&message.subject)));

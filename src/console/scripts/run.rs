@@ -58,6 +58,8 @@ pub(crate) struct OpView<'a> {
 pub(crate) struct Run<'a> {
     ops: &'a [OpView<'a>],
     used: usize,
+    /// The number of its first operations that have succeeded, and are not among `ops`.
+    skipped: usize,
     /// The virtual time that the script has reached.
     at: Time,
     domain: Option<&'a str>,
@@ -82,6 +84,7 @@ impl<'a> Run<'a> {
         Self {
             ops,
             used: 0,
+            skipped: 0,
             at: began,
             domain,
             timeout,
@@ -103,6 +106,16 @@ impl<'a> Run<'a> {
     /// Changes the script to run for a person, who can answer questions.
     pub(crate) fn at_terminal(self) -> Self {
         Self { questions: Some(Vec::new()), ..self }
+    }
+
+    /// Changes the script to go on after this many operations.
+    pub(crate) fn after(self, skipped: usize) -> Self {
+        Self { skipped, ..self }
+    }
+
+    /// Returns the number of operations after which it goes on.
+    pub(crate) fn skipped(&self) -> usize {
+        self.skipped
     }
 
     /// Returns whether there is someone to ask.

@@ -154,7 +154,9 @@ fn whole_seconds(at: Time) -> String {
 /// `nats reply`
 pub(crate) fn reply(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let subject = line.arg(0).unwrap_or_default();
-    let body = line.arg(1).filter(|body| !body.is_empty() && !line.on("echo"));
+    let echoed = line.text("command").map(|command| echoed(run, command)).transpose()?;
+    let body =
+        echoed.as_deref().or(line.arg(1)).filter(|body| !body.is_empty() && !line.on("echo"));
     let queue = line.text("queue").unwrap_or("NATS-RPLY-22");
     let view = run.op(Call::Reply {
         subject: subject.to_owned(),
@@ -174,6 +176,18 @@ pub(crate) fn reply(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.print(message.text());
     }
     end(run, view)
+}
+
+/// Returns the output of the command of `nats reply`, with its templates.
+fn echoed(run: &mut Run<'_>, command: &str) -> ScriptResult<String> {
+    match shlex::split(command).unwrap_or_default().split_first() {
+        Some((program, words)) if program == "echo" => Ok(words.join(" ") + "\n"),
+        _ => {
+            let stop = run.fail("--command can run only echo here");
+            run.hint("For example: `nats reply 'hello.*' --command 'echo Hello {{1}}'`");
+            Err(stop)
+        }
+    }
 }
 
 /// Returns the number of messages after which to end; 0 means never.

@@ -21,7 +21,6 @@ mod context;
 mod progress;
 mod terminal;
 
-use progress::script;
 pub(super) use terminal::{Label, base_name, new_file};
 
 use super::complete::{Completion, complete};
@@ -31,10 +30,10 @@ use super::entry::{Entry, EntryKind, IssuedOp, Output, State};
 use super::facts::Facts;
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
-use super::scripts::{self, Invocation, Stop, Verb};
+use super::scripts::{Invocation, Verb};
 use super::usage::{UsageError, help};
 use super::world_facts;
-use super::{chance, regions, reports, servers, topology};
+use super::{chance, meta_leader, regions, reports, servers, topology};
 
 /// The default time that the real CLI waits for an answer. The client is given only a different one.
 const TIMEOUT: Span = Span::secs(5);
@@ -46,8 +45,8 @@ pub struct Session {
     entries: Vec<Entry>,
     files: Vec<Arc<File>>,
     awaited: Option<String>,
-    /// True while a person enters a line, who can answer questions.
-    may_ask: bool,
+    /// While a person enters a line, who can answer questions: its operations before earlier questions.
+    lookups: Option<Vec<IssuedOp>>,
     contexts: Contexts,
 }
 
@@ -68,7 +67,7 @@ impl Session {
             entries: Vec::new(),
             files: Vec::new(),
             awaited: None,
-            may_ask: false,
+            lookups: None,
             contexts: Contexts::default(),
         }
     }
@@ -150,7 +149,16 @@ impl Session {
                 (self.run_context(action, &invocation, world), client, Vec::new())
             }
             Parsed::Run(mut invocation) => {
-                let notes = self.contexts.connect(&mut invocation, &self.client, world);
+                let mut notes = self.contexts.connect(&mut invocation, &self.client, world);
+                // It has printed them before its question.
+                if self.lookups.as_ref().is_some_and(|lookups| !lookups.is_empty()) {
+                    notes.clear();
+                }
+                if invocation.verb == Verb::MetaStepDown {
+                    let (what, inputs) = meta_leader::step_down(invocation, world);
+                    let (client, what) = (self.client.clone(), what.with_notes(notes));
+                    return Ok(self.push_entry(line, client, what, inputs, world));
+                }
                 if let Some(done) = topology::run(&invocation, world) {
                     let what = match done.inputs.as_slice() {
                         [] => fixed(done.lines, done.fine),
@@ -302,25 +310,19 @@ impl Session {
         let path = invocation.arg(1).filter(|_| invocation.verb == Verb::ObjectPut);
         let file = path.or_else(|| invocation.text("config")).and_then(|path| self.file(path));
         invocation.set_file(file.cloned());
-        if self.may_ask {
+        if self.lookups.is_some() {
             invocation.set("@terminal", "true");
         }
-        let mut run = script(&invocation, &[], world.now());
-        let call = match scripts::run(&mut run, &invocation) {
-            Err(Stop::Ask(call, _)) => *call,
-            Err(Stop::Waiting | Stop::Failed) => {
-                let questions = run.take_questions();
-                let output = Output { questions, ..Output::new(run.into_lines(), State::Failed) };
-                return Ok((EntryKind::Fixed(output), None));
-            }
-            Ok(()) => return Ok((fixed(run.into_lines(), true), None)),
+        let (mut ops, call) = match self.first_call(&invocation, process, console, world) {
+            Ok(found) => found,
+            Err(output) => return Ok((EntryKind::Fixed(*output), None)),
         };
         let input = Input::Call { client: client.to_owned(), call: call.clone() };
         if let Err(why) = world.check(&input) {
             return Ok((fixed(vec![Line::error(why)], false), None));
         }
         let op = self.next_op(client, console.next_op(), 0, world.position());
-        let ops = vec![IssuedOp { position: world.position(), op, call, ended: None }];
+        ops.push(IssuedOp { position: world.position(), op, call, ended: None });
         let invocation = Box::new(invocation);
         Ok((EntryKind::Script { invocation, ops, finished: None, is_echo: false }, Some(input)))
     }
@@ -375,11 +377,7 @@ impl Session {
     fn next_op(&self, client: &str, next: OpId, ahead: u64, position: u64) -> OpId {
         let scripts = self.entries.iter().filter(|entry| entry.client == client);
         let waiting = scripts
-            .filter_map(|entry| match &entry.what {
-                EntryKind::Script { ops, .. } => Some(ops),
-                EntryKind::Fixed(_) | EntryKind::Applied(_) => None,
-            })
-            .flatten()
+            .flat_map(Entry::ops)
             .filter(|issued| issued.position < position && issued.op >= next)
             .count() as u64;
         OpId(next.0 + waiting + ahead)

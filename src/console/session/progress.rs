@@ -1,18 +1,57 @@
 //! The progress of running commands: their next inputs and their output so far.
 
-use crate::client::Outcome;
-use crate::kernel::{Span, Time};
+use crate::client::{Call, Client, Outcome};
+use crate::kernel::{ProcId, Span, Time};
 use crate::nats::NO_RESPONDERS;
 use crate::world::{Input, World};
 
 use super::{Session, TIMEOUT};
 use crate::console::entry::{Entry, EntryKind, IssuedOp, Output, State};
 use crate::console::line::Line;
-use crate::console::scripts::Invocation;
-use crate::console::scripts::{self, OpView, Run, Stop};
-use crate::console::world_facts;
+use crate::console::scripts::publish::LINES;
+use crate::console::scripts::{self, Invocation, OpView, Run, Stop, Verb};
+use crate::console::{meta_leader, world_facts};
+
+/// The number of a command's latest operations that a poll looks at. It has seen the others end.
+const RECENT: usize = 256;
 
 impl Session {
+    /// Runs a new command up to its first call. Returns that, after the lookups that it need not repeat.
+    ///
+    /// # Errors
+    /// Its output, if it ends without a call.
+    pub(super) fn first_call(
+        &self,
+        invocation: &Invocation,
+        process: ProcId,
+        client: &Client,
+        world: &World,
+    ) -> Result<(Vec<IssuedOp>, Call), Box<Output>> {
+        let (mut ops, mut views) = (Vec::<IssuedOp>::new(), Vec::new());
+        loop {
+            let mut run = script(invocation, &views, world.now());
+            let call = match scripts::run(&mut run, invocation) {
+                Err(Stop::Ask(call, _)) => *call,
+                result => {
+                    let state = if result.is_ok() { State::Done } else { State::Failed };
+                    let questions = run.take_questions();
+                    return Err(Box::new(Output {
+                        questions,
+                        ..Output::new(run.into_lines(), state)
+                    }));
+                }
+            };
+            let known = self.lookups.iter().flatten().find_map(|issued| {
+                let is_unused = ops.iter().all(|used| used.op != issued.op);
+                let record = client.op(issued.op).filter(|record| *record.call == call)?;
+                (is_unused && record.outcome.is_some()).then_some((issued, record))
+            });
+            let Some((issued, record)) = known else { return Ok((ops, call)) };
+            views.push(world_facts::view(world, process, issued, record));
+            ops.push(issued.clone());
+        }
+    }
+
     /// Returns the next inputs of running commands. Call it after each advance of the world, at the head of
     /// the branch; each input is returned once and must be given to the world.
     pub fn poll(&mut self, world: &World) -> Vec<Input> {
@@ -42,7 +81,7 @@ impl Session {
             let EntryKind::Script { ops, finished, .. } = &mut self.entries[index].what else {
                 continue;
             };
-            ops.iter_mut().zip(ends).for_each(|(issued, ended)| issued.ended = ended);
+            ops.iter_mut().rev().zip(ends).for_each(|(issued, ended)| issued.ended = ended);
             match output.state {
                 State::Done | State::Failed => *finished = Some((world.position(), output)),
                 _ => {
@@ -56,7 +95,7 @@ impl Session {
         inputs
     }
 
-    /// Returns the times when the operations of an entry ended, as far as they have.
+    /// Returns the times when the latest operations of an entry ended, as far as they have, newest first.
     fn end_times(&self, entry: &Entry, world: &World) -> Vec<Option<Time>> {
         let EntryKind::Script { ops, .. } = &entry.what else { return Vec::new() };
         let found = world_facts::client(world, &entry.client);
@@ -65,7 +104,7 @@ impl Session {
             let record = client.op(issued.op).filter(|record| *record.call == issued.call)?;
             world_facts::view(world, process, issued, record).ended
         };
-        ops.iter().map(end).collect()
+        ops.iter().rev().take(RECENT).map(end).collect()
     }
 
     /// Runs a world, giving it the inputs of the commands, until no command waits any more or the time limit
@@ -155,6 +194,17 @@ impl Session {
         let EntryKind::Script { invocation, ops, is_echo, .. } = &entry.what else {
             return (self.render(entry, world), None);
         };
+        if invocation.verb == Verb::MetaStepDown {
+            return meta_leader::progress(invocation, entry.at, world);
+        }
+        // A client forgets old operations, and `pub` needs only those for which it prints a line.
+        let issued = ops.partition_point(|issued| issued.position < world.position());
+        let skipped = if invocation.verb == Verb::Publish {
+            issued.saturating_sub(LINES as usize)
+        } else {
+            0
+        };
+        let ops = &ops[skipped..];
         let mut views: Vec<OpView<'_>> = Vec::new();
         let (mut lost, mut lasting, mut away) = (false, false, false);
         if let Some((process, client)) = world_facts::client(world, &entry.client) {
@@ -172,7 +222,7 @@ impl Session {
                 }
             }
         }
-        let mut run = script(invocation, &views, entry.at);
+        let mut run = script(invocation, &views, entry.at).after(skipped);
         let result = scripts::run(&mut run, invocation);
         let all_used = run.used() == ops.len();
         lasting = (lasting || run.is_continuous()) && !run.is_ending();
@@ -211,7 +261,7 @@ impl Session {
     }
 }
 
-pub(super) fn script<'a>(invocation: &'a Invocation, views: &'a [OpView<'a>], at: Time) -> Run<'a> {
+fn script<'a>(invocation: &'a Invocation, views: &'a [OpView<'a>], at: Time) -> Run<'a> {
     let timeout = invocation.span("timeout").filter(|timeout| *timeout != TIMEOUT);
     let run = Run::new(views, at, invocation.domain(), timeout);
     let run = if invocation.on("@terminal") { run.at_terminal() } else { run };

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use crate::client::object::{File, Hasher};
-use crate::console::entry::{EntryKind, Output};
+use crate::console::entry::{EntryKind, IssuedOp, Output};
 use crate::console::format::ibytes;
 use crate::console::line::{Line, LineKind};
 use crate::world::{Input, World};
@@ -27,17 +27,18 @@ pub(in crate::console) enum Label {
 }
 
 impl Session {
-    /// Enters a line that is shown with a label. Returns the inputs for the world.
+    /// Enters a line that is shown with a label. It can ask questions if it gets `lookups`: its operations
+    /// before earlier questions. Returns the inputs for the world.
     pub(in crate::console) fn enter_as(
         &mut self,
         label: Label,
         line: &str,
-        may_ask: bool,
+        lookups: Option<Vec<IssuedOp>>,
         world: &World,
     ) -> Vec<Input> {
-        self.may_ask = may_ask;
+        self.lookups = lookups;
         let inputs = self.enter(line, world);
-        self.may_ask = false;
+        self.lookups = None;
         let last = self.entries.last();
         if last.is_some_and(|it| it.position == world.position() && it.line == line.trim()) {
             self.label_last(label);
@@ -113,7 +114,8 @@ impl Session {
         | EntryKind::Script { finished: Some((_, Output { lines, .. })), .. } = &mut entry.what
         {
             let size = ibytes(file.size);
-            lines.push(Line::hint(format!("{} has {size}. Commands can name it.", file.name)));
+            let name = &file.name;
+            lines.push(Line::hint(format!("Saved as {name} ({size}), for later commands.")));
         }
         entry.written = Some(file);
     }

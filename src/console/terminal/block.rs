@@ -5,6 +5,8 @@ use std::str::Lines;
 
 use crate::console::commands::NATS;
 
+use super::adapt::{is_assignment, is_name, takes_anything, wrapper_length};
+
 /// The prompts that tutorials print before a command, besides `> `.
 const PROMPTS: &[&str] = &["$", "%", "❯"];
 /// The first tokens of the subjects that NATS reserves. A shell would take them for variables, but tutorials
@@ -22,6 +24,8 @@ pub(super) struct Command {
     pub(super) in_background: bool,
     /// The programs of its pipe, each with its arguments, still quoted.
     pub(super) programs: Vec<String>,
+    /// The words before `nats` that would start it elsewhere, such as `docker exec box`; mostly none.
+    pub(super) wrapper: String,
     /// Its standard input.
     pub(super) input: Option<Source>,
     /// The file for its standard output.
@@ -49,11 +53,13 @@ pub(super) struct Target {
 /// Syntax that is recognised only to explain it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Unsupported {
-    /// A word with a variable or a command in it, or an assignment.
+    /// A command that sets a variable.
+    Assignment,
+    /// A word with a variable or a command in it.
     Variable(String),
     /// A word such as `<stream>`.
     Placeholder(String),
-    /// A loop or a condition.
+    /// A loop, a condition or a function.
     Compound,
 }
 
@@ -110,7 +116,12 @@ pub(super) fn split(block: &str) -> Vec<Command> {
 /// Returns the rest of a line that begins with a prompt, such as `$` or `me@host:~$`.
 fn after_prompt(line: &str, has_angles: bool) -> Option<&str> {
     let (first, rest) = line.trim_start().split_once(char::is_whitespace)?;
-    let names_host = first.contains('@') && first.ends_with('$');
+    // A shell in a container has a prompt such as `box:~#`, or `~ #` with a space.
+    let names_host = first.contains('@') && first.ends_with('$')
+        || first.contains(['@', ':']) && first.ends_with(['$', '#']) && first.contains(['~', '/']);
+    if matches!(first, "~" | "/") {
+        return rest.strip_prefix("# ").or_else(|| rest.strip_prefix("$ "));
+    }
     (PROMPTS.contains(&first) || names_host || has_angles && first == ">").then_some(rest)
 }
 
@@ -183,11 +194,12 @@ fn command(tokens: &[Token], lines: &mut Lines<'_>) -> Command {
         return Command { programs: vec![command.text.clone()], ..command };
     }
     for program in tokens.split(|token| *token == Token::Operator("|")) {
-        let (mut words, mut kept) = (program.iter().map(Token::text).peekable(), Vec::new());
+        let words: Vec<&str> = program.iter().map(Token::text).collect();
+        let (wrapper, words) = words.split_at(wrapper_length(&words));
+        command.wrapper += &wrapper.join(" ");
+        command.unsupported = command.unsupported.take().or_else(|| unsupported(words));
+        let (mut words, mut kept) = (words.iter().copied().peekable(), Vec::new());
         while let Some(word) = words.next() {
-            if let Some(unsupported) = unsupported(word, kept.is_empty()) {
-                command.unsupported.get_or_insert(unsupported);
-            }
             if word == "2>&1" {
                 continue;
             }
@@ -222,16 +234,34 @@ fn command(tokens: &[Token], lines: &mut Lines<'_>) -> Command {
     command
 }
 
-/// Returns what a word needs a real shell for, or a reader who fills it in.
-fn unsupported(word: &str, is_first: bool) -> Option<Unsupported> {
-    let is_in_name = |c: char| c.is_ascii_alphanumeric() || c == '_';
-    let is_name = |text: &str| !text.is_empty() && text.chars().all(is_in_name);
-    let inner = word.strip_prefix('<').and_then(|rest| rest.strip_suffix('>'));
-    if inner.is_some_and(|inner| is_name(&inner.replace('-', "_"))) {
-        return Some(Unsupported::Placeholder(word.to_owned()));
+/// Returns what the words of a program need a real shell for, or a reader who fills them in.
+fn unsupported(words: &[&str]) -> Option<Unsupported> {
+    if words.first().is_some_and(|first| *first == "export" || is_assignment(first)) {
+        return Some(Unsupported::Assignment);
     }
-    let assigns = word == "export" || word.split_once('=').is_some_and(|(name, _)| is_name(name));
-    let mut expands = is_first && assigns;
+    let before = std::iter::once("").chain(words.iter().copied());
+    words.iter().zip(before).enumerate().find_map(|(at, (word, before))| {
+        let is_free = takes_anything(word.split_once('=').map_or(before, |(flag, _)| flag))
+            && !word.contains(['(', '`']);
+        let variable =
+            || (expands(word) && !is_free).then(|| Unsupported::Variable((*word).to_owned()));
+        placeholder(&words[at..]).map(Unsupported::Placeholder).or_else(variable)
+    })
+}
+
+/// Returns the placeholder with which some words begin: `<stream>`, `[<flags>]` or `<peer ID>`.
+fn placeholder(words: &[&str]) -> Option<String> {
+    words.first().filter(|first| first.starts_with(['<', '[']))?;
+    (1..=words.len().min(3)).map(|count| words[..count].join(" ")).find(|text| {
+        let inner =
+            text.trim_matches(['[', ']']).strip_prefix('<').and_then(|it| it.strip_suffix('>'));
+        inner.is_some_and(|inner| inner.split([' ', '-']).all(is_name))
+    })
+}
+
+/// Returns whether a shell would put a variable or the output of a command into a word.
+fn expands(word: &str) -> bool {
+    let mut expands = false;
     let (mut chars, mut quote) = (word.chars(), None);
     while let Some(c) = chars.next() {
         match (quote, c) {
@@ -249,18 +279,23 @@ fn unsupported(word: &str, is_first: bool) -> Option<Unsupported> {
             _ => {}
         }
     }
-    expands.then(|| Unsupported::Variable(word.to_owned()))
+    expands
 }
 
-/// Makes one command of each loop or condition, so that its body does not run.
+/// Makes one command of each loop, condition or function, so that its body does not run.
 fn join_compounds(commands: Vec<Command>) -> Vec<Command> {
     let (mut joined, mut depth) = (Vec::<Command>::new(), 0_usize);
-    for command in commands {
+    let begins_body = |next: &Command| next.text.split(' ').next() == Some("do");
+    let mut commands = commands.into_iter().peekable();
+    while let Some(command) = commands.next() {
         let mut words = command.text.split(' ').skip_while(|word| matches!(*word, "do" | "then"));
         let before = depth;
         match words.next() {
-            Some("for" | "while" | "if" | "case") => depth += 1,
-            Some("done" | "fi" | "esac") => depth = depth.saturating_sub(1),
+            Some("for" | "while" | "if" | "case" | "function") => depth += 1,
+            Some(name) if name.ends_with("()") && command.text.ends_with('{') => depth += 1,
+            // Without `do`, it is the console's own `until`.
+            Some("until") if commands.peek().is_some_and(begins_body) => depth += 1,
+            Some("done" | "fi" | "esac" | "}") => depth = depth.saturating_sub(1),
             _ => {}
         }
         match joined.last_mut() {
@@ -288,6 +323,14 @@ mod tests {
             ),
             ("s add S \\ \n  --ack \\\n> --defaults", &["s add S --ack --defaults"]),
             ("```sh\n$ pub a 1\nIt's sent\n> x\nme@pc:~$ pub a 2\n```", &["pub a 1", "pub a 2"]),
+            (
+                "box:~# pub a 1\nsent\nbox:/tmp$ pub a 2\n~ # pub a 3",
+                &["pub a 1", "pub a 2", "pub a 3"],
+            ),
+            ("sudo docker exec -i \"$BOX\" nats s ls -s $URL", &["nats s ls -s $URL"]),
+            ("kubectl exec -n nats box -- nats rtt --creds=${C}", &["nats rtt --creds=${C}"]),
+            ("docker exec nats nats rtt; A=b nats rtt", &["nats rtt", "nats rtt"]),
+            ("docker run --name nats -p 1:1 nats -js", &["docker run --name nats -p 1:1 nats -js"]),
             ("> pub a 1\nPublished\n> pub a 2", &["pub a 1", "pub a 2"]),
             ("pub a '{\n \"b\": \"#; && $c\"\n}'", &["pub a '{\n \"b\": \"#; && $c\"\n}'"]),
             ("pub a b\\;c#d 2>&1 >/dev/null", &["pub a b\\;c#d"]),

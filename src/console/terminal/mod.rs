@@ -4,6 +4,7 @@
 //! A [`Terminal`] feeds a session. It sends nothing by itself either: the caller calls [`Terminal::poll`]
 //! when time has passed, and [`Terminal::start_next`] when the terminal is ready.
 
+mod adapt;
 mod block;
 mod programs;
 
@@ -13,13 +14,13 @@ use std::sync::Arc;
 use crate::client::object::File;
 use crate::world::{Input, World};
 
-use super::entry::State;
+use super::entry::{IssuedOp, State};
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
 use super::question::{Purpose, Question, is_yes};
 use super::session::{Label, Session, base_name, new_file};
 use block::Command;
-use programs::{Plan, plan, print, quote};
+use programs::{Plan, is_filter, plan, print, quote};
 
 /// The commands that a person has typed and that have not ended.
 #[derive(Debug, Clone, Default)]
@@ -30,6 +31,10 @@ pub struct Terminal {
     has_failed: bool,
     /// True if the last command that started runs in the background.
     is_detached: bool,
+    /// The operations of the current command before it asked. It does not repeat them when it runs again.
+    lookups: Vec<IssuedOp>,
+    /// The number of the session's entries, and the world's position, when it began to ask.
+    asked_at: (usize, u64),
 }
 
 /// The progress of the current command.
@@ -50,6 +55,13 @@ impl Terminal {
             Some((_, Phase::Asking(questions))) => questions.front(),
             _ => None,
         }
+    }
+
+    /// Returns that question, unless the world is at an earlier moment or other lines have run since.
+    pub fn latest_question(&self, session: &Session, world: &World) -> Option<&Question> {
+        let (entries, position) = self.asked_at;
+        let is_latest = || session.entries().iter().skip(entries).all(|entry| entry.is_answer);
+        self.question().filter(|_| world.position() >= position && is_latest())
     }
 
     /// Returns the number of commands that have not started.
@@ -104,8 +116,14 @@ impl Terminal {
         match (answer, &mut self.current) {
             (Some(answer), Some((_, phase))) => *phase = Phase::Answered(answer),
             _ => {
-                let hint = Line::hint(format!("Commands can now name the file {}.", file.name));
-                session.say(Label::Nothing, vec![hint], world);
+                let name = shlex::try_quote(&file.name).unwrap_or_default();
+                let example = match name.rsplit('.').next() {
+                    Some("json") => format!("nats stream add NAME --config {name}"),
+                    _ => format!("nats object put BUCKET {name}"),
+                };
+                let hint =
+                    format!("The console has {} now. Use it like this: `{example}`", file.name);
+                session.say(Label::Nothing, vec![Line::hint(hint)], world);
             }
         }
     }
@@ -137,6 +155,8 @@ impl Terminal {
         match output.state {
             State::NotYet | State::Running => return,
             State::Failed if !output.questions.is_empty() => {
+                self.lookups.extend_from_slice(entries[index].ops());
+                self.asked_at = (entries.len(), world.position());
                 return *phase = Phase::Asking(output.questions.into());
             }
             State::Failed => {}
@@ -172,6 +192,7 @@ impl Terminal {
             _ => {
                 let Some(command) = self.waiting.pop_front() else { return Vec::new() };
                 let label = Label::Command(command.text.clone());
+                self.lookups.clear();
                 if command.needs_success == Some(self.has_failed) {
                     let result = if self.has_failed { "failed" } else { "succeeded" };
                     let hint = Line::hint(format!("Not run, because the command before {result}."));
@@ -183,13 +204,18 @@ impl Terminal {
         };
         self.has_failed = false;
         match plan(&command, session) {
-            Plan::Enter(line) => {
+            Plan::Enter(line, notes) => {
+                let is_first = matches!(label, Label::Command(_));
                 // No one would notice a question from the background.
-                let inputs = session.enter_as(label, &line, !command.in_background, world);
+                let lookups = (!command.in_background).then(|| self.lookups.clone());
+                let inputs = session.enter_as(label, &line, lookups, world);
                 self.is_detached = command.in_background;
                 let entry = session.entries().last().filter(|_| !command.in_background);
                 self.current =
                     entry.map(|it| (command, Phase::Running(it.position, it.line.clone())));
+                if is_first && !notes.is_empty() {
+                    session.say(Label::Nothing, notes, world);
+                }
                 return inputs;
             }
             Plan::Output(output) => match &command.output {
@@ -207,6 +233,7 @@ impl Terminal {
             }
             Plan::Missing(path) => {
                 session.say(label, Vec::new(), world);
+                self.asked_at = (session.entries().len(), world.position());
                 self.current = Some((command, Phase::Asking([Question::file(&path)].into())));
             }
         }
@@ -217,9 +244,8 @@ impl Terminal {
     fn answer(&mut self, typed: &str, session: &mut Session, world: &World) {
         let Some((command, phase)) = &mut self.current else { return };
         let Phase::Asking(questions) = phase else { return };
-        let (Some(question), Some(line)) = (questions.front(), command.programs.last_mut()) else {
-            return;
-        };
+        let asks = command.programs.iter_mut().rfind(|program| !is_filter(program));
+        let (Some(question), Some(line)) = (questions.front(), asks) else { return };
         let show = |answer: &str| format!("{}: {answer}", question.text);
         let mut reject = |why| session.say(Label::Answer(show(typed.trim())), vec![why], world);
         let answer = match question.read(typed) {

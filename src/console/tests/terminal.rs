@@ -82,6 +82,32 @@ fn missing_names_are_chosen_from_a_list() {
 }
 
 #[test]
+fn an_answer_does_not_repeat_the_requests_before_it() {
+    for (line, answer) in [
+        ("s purge ORDERS", "y"),
+        ("s edit ORDERS --description x", "y"),
+        ("s get ORDERS", "1"),
+        ("c rm ORDERS w", "y"),
+        ("c info ORDERS", "w"),
+        ("kv del B k", "y"),
+        ("object del O", "y"),
+    ] {
+        let mut user = user();
+        user.types(
+            "c add ORDERS w --pull; kv add B; kv put B k 1; object add O; pub -J orders.new 1",
+        );
+        let last_ops = |user: &User| user.session.entries().last().unwrap().ops().to_vec();
+        user.types(&format!("{line} --user ada"));
+        let before = last_ops(&user);
+        let output = user.types(answer);
+        assert!(!output.contains("error") && !output.contains("--user"), "{line}: {output}");
+        let after = last_ops(&user);
+        let new = after.iter().find(|it| before.iter().all(|old| old.op != it.op)).expect(line);
+        assert!(before.iter().all(|old| old.call != new.call), "{line}: {new:?}");
+    }
+}
+
+#[test]
 fn whatever_takes_force_asks_without_it() {
     let mut user = user();
     user.types(
@@ -172,14 +198,17 @@ fn a_block_runs_in_order_and_waits_at_a_question() {
 fn text_comes_from_pipes_and_goes_to_files() {
     user().follows(&[
         ("echo hi | nats pub a", "Published 3 bytes"),
-        ("kv add B; echo -n \"-it's\" | kv put B k; kv get B k --raw > v; cat ./v", "it.\n-it's"),
+        (
+            "kv add B; echo -n \"-it's\" | kv put B k; kv get B k --raw > v; cat ./v",
+            "commands.\n-it's",
+        ),
         ("echo 2 >> v && nats pub a < v", "Published 8 bytes"),
         ("object add O; cat v | object put O --name w; object get O w -O x; cat x", "-it's\n2"),
-        ("nats stream info ORDERS --json > s.json", "s.json has"),
+        ("nats stream info ORDERS --json > s.json", "Saved as s.json"),
         ("nats stream add COPY --config s.json --subjects copy", "Replicas: 3"),
         (
             "cat > c.json <<EOF\n{\"durable_name\": \"w\",\n\"ack_policy\": \"all\"}\nEOF",
-            "c.json has",
+            "Saved as c.json",
         ),
         ("nats consumer add COPY --config c.json", "Ack Policy: All"),
         ("nats stream add X --config v", "invalid configuration in v"),
@@ -204,17 +233,45 @@ fn a_missing_file_is_asked_for() {
 }
 
 #[test]
+fn a_command_runs_without_what_only_its_tutorial_has() {
+    user().follows(&[
+        (
+            "docker compose exec box nats stream ls --names",
+            "ORDERS\nThat ran here, without `docker",
+        ),
+        ("nats -s \"$URL\" --nsc x s ls --names | grep O | wc", "ORDERS\nThat is the whole output"),
+        ("echo a | grep b", "a\nThat is the whole output: `grep b` cannot"),
+        ("watch nats stream info | head", "? Select a Stream"),
+        ("1", "Information for Stream ORDERS"),
+        ("nats bench --msgs=7 a --pub 2 --sub 2 --csv x", "as `nats bench pub a --msgs 7`"),
+        ("nats bench b --js --syncpub --pub 1 --msgs 7", "msgs/sec"),
+        ("nats bench b --js --sub 1 --msgs 7", "msgs/sec"),
+        ("nats bench --request b --pub 1", "take a command first"),
+        ("nats s add A --subjects c --cluster far", "no cluster far here. Leave out --cluster, or"),
+        ("nats kv add A --tags ssd", "No server here has the tag ssd."),
+        ("nats kv get A b --js-domain far", "There is no JetStream domain far here."),
+    ]);
+}
+
+#[test]
 fn what_needs_a_shell_is_explained_and_sends_nothing() {
     let mut user = user();
     let next_op = |world: &World| world.client(world.process("cli").unwrap()).unwrap().next_op();
     let first = next_op(&user.world);
     user.follows(&[
-        ("nats stream ls --json | jq .", "Run it without the pipe: `nats stream ls --json`"),
+        ("nats stream ls --json | jq . > a", "Run it without the pipe: `nats stream ls --json`"),
         ("nats pub a \"at $(date)\"", "shell variables"),
         ("nats pub $SUBJECT a", "shell variables"),
         ("export NATS_URL=x", "shell variables"),
         ("for i in 1 2; do\n nats pub a b\ndone", "loops and conditions"),
         ("nats stream info <stream>", "<stream> is a placeholder"),
+        ("nats server cluster peer-remove <peer ID>", "<peer ID> is a placeholder"),
+        ("nats sub [<flags>]", "[<flags>] is a placeholder"),
+        ("until nc -z a 1; do\n nats pub a b\ndone", "loops and conditions"),
+        ("greet() {\n nats pub a b\n}", "its functions"),
+        ("nats pub a b -s $(cat url)", "shell variables"),
+        ("PID=$! && kill $PID && nats server run || true; echo on", "lists them.\nNot run"),
+        ("./setup.sh", "setup.sh cannot run here"),
         ("echo y | nats stream rm ORDERS", "reads no input"),
         ("./nats-server -js && docker run nats && echo up", "lists them.\nup"),
         ("curl localhost:8222", "curl cannot run here"),

@@ -89,6 +89,25 @@ fn each_message_has_its_own_time_and_random_text() {
 }
 
 #[test]
+fn a_slow_publisher_goes_on_for_longer_than_its_client_remembers() {
+    let mut console = TestConsole::new();
+    console.gives("nats s add A --subjects a --max-msgs 2", &[]);
+    console.gives("nats pub a '#{{Count}}' --count 520 --sleep 1ms", &["Published 520 messages"]);
+    console.waits(Span::millis(10));
+    assert_eq!(console.bodies("A"), ["#519", "#520"]);
+}
+
+#[test]
+fn a_reply_can_echo_parts_of_the_subject() {
+    let mut console = TestConsole::new();
+    console.gives(r#"checkout> nats reply 'ask.*' --command "echo 'for {{1}}:' {{Request}}""#, &[]);
+    console.waits(Span::millis(50));
+    console.gives("nats req ask.ada 7", &["for ada: 7"]);
+    let (printed, state) = console.types("nats reply ask --command 'curl example.org'");
+    assert!(state == State::Failed && printed.contains("only echo"), "{printed}");
+}
+
+#[test]
 fn a_reply_has_templates_too() {
     let mut console = TestConsole::new();
     console.gives("checkout> nats reply ask 'no. {{Count}} for {{.Request}}'", &[]);
@@ -117,9 +136,13 @@ fn the_meta_leader_steps_down() {
         console.world.short_name(leader.expect("a meta leader")).to_owned()
     };
     let first = leader(&console);
-    console.gives(
+    let printed = console.gives(
         "nats server cluster step-down",
         &[&format!("step down of \"{first}\" in a 3 peer")],
+    );
+    assert!(
+        printed.ends_with(&format!("New leader elected \"{}\"", leader(&console))),
+        "{printed}"
     );
     console.waits(Span::secs(2));
     assert_ne!(leader(&console), first);
