@@ -308,6 +308,7 @@ impl UserProgram {
                 Some(Event::File { name: file.name.clone(), bytes: file.bytes.clone()? })
             }));
             *begun += 1;
+            self.output.begin(*begun as u32);
             events.push(Event::Run { fragment: *begun as u32, code: Arc::clone(&next.code) });
         }
     }

@@ -19,6 +19,8 @@ pub struct Piece {
     pub stream: Stream,
     /// The text, with its newlines.
     pub text: Arc<str>,
+    /// The number of the fragment that begins here, from 2. Such a piece has no text.
+    pub begins: Option<u32>,
 }
 
 /// The end of a program's output.
@@ -46,11 +48,21 @@ impl Output {
     }
 
     pub(super) fn push(&mut self, stream: Stream, text: &Arc<str>) {
-        let text = at_most(text, MAX_BYTES);
+        self.add(stream, at_most(text, MAX_BYTES), None);
+    }
+
+    /// Marks the beginning of a fragment, unless nothing is before it.
+    pub(super) fn begin(&mut self, fragment: u32) {
+        if fragment > 1 && !self.pieces.is_empty() {
+            self.add(Stream::Note, "".into(), Some(fragment));
+        }
+    }
+
+    fn add(&mut self, stream: Stream, text: Arc<str>, begins: Option<u32>) {
         let pieces = Arc::make_mut(&mut self.pieces);
         let number = pieces.back().map_or(0, |last| last.number + 1);
         self.size += text.len();
-        pieces.push_back(Piece { number, stream, text });
+        pieces.push_back(Piece { number, stream, text, begins });
         while (pieces.len() > MAX_PIECES || self.size > MAX_BYTES)
             && let Some(old) = pieces.pop_front()
         {

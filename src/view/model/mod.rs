@@ -66,6 +66,8 @@ pub struct ViewModel {
     pub diagram: Arc<Diagram>,
     /// The story of the latest moment that matters; empty at the beginning of a lesson's step.
     pub caption: Caption,
+    /// The stream that the user's program or command works with, and the application that runs it.
+    pub in_use: Vec<Entity>,
     /// The exact sentence behind the caption, if details are shown.
     pub details: Option<Caption>,
     /// True if the user has asked for details.
@@ -102,7 +104,7 @@ pub struct ViewModel {
 
 impl ViewModel {
     /// Returns the things to bring into view on a stage that is too small for all, the most important first:
-    /// those of the caption, and those of a question or task that waits.
+    /// those of the user's own work, those of the caption, and those of a question or task that waits.
     pub fn entities_to_show(&self) -> Vec<Entity> {
         let told: Vec<Entity> = self.caption.entities().cloned().collect();
         let waits = self.playback.ends_part && !self.playback.playing;
@@ -111,7 +113,7 @@ impl ViewModel {
                 [lesson.open_task_entities(), told].concat()
             }
             Some(lesson) => [told, lesson.open_task_entities()].concat(),
-            None => told,
+            None => [self.in_use.clone(), told].concat(),
         }
     }
 }

@@ -133,7 +133,7 @@ pub struct ServerHex {
     /// True if it leads the relevant stream (the selected one, else the first): bright outline and crown.
     pub crowned: bool,
     /// A text beside its crown: in a summary the number of streams it leads, else its term if there are
-    /// several leaders.
+    /// several leaders, else the name of the stream if there are several streams.
     pub leads: Option<Label>,
     /// True if it leads the cluster's meta group: a small star.
     pub meta_leader: bool,

@@ -251,6 +251,9 @@ impl Player {
         }
         let mut model = self.view.view_model(&mut self.playback);
         model.notice.clone_from(&self.notice);
+        if let Some(caption) = self.question_caption() {
+            model.caption = caption;
+        }
         self.show_worker(&mut model);
         if let Some(restore) = &self.restore {
             model.playback.busy = Some(restore.progress(self.world()));

@@ -5,6 +5,8 @@ use std::sync::Arc;
 
 use crate::client::object::File;
 use crate::console::Terminal;
+use crate::view::model::Caption;
+use crate::view::model::caption_builder::CaptionBuilder;
 
 use super::Player;
 use super::command::PlayerCommand;
@@ -37,6 +39,14 @@ impl Player {
     /// Returns the console's open question and waiting commands.
     pub const fn terminal(&self) -> &Terminal {
         &self.terminal
+    }
+
+    /// Returns the caption while the console asks, unless the user has turned to something else.
+    pub(super) fn question_caption(&self) -> Option<Caption> {
+        let console = self.playback.timeline().console();
+        let question = self.terminal.latest_question(console, self.world())?;
+        let text = format!("The console waits for your answer: {}", question.text);
+        (!self.playback.is_stepping()).then(|| CaptionBuilder::default().text(&text).build())
     }
 
     /// Lets the terminal see the current moment.

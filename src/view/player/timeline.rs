@@ -7,9 +7,12 @@ use std::sync::Arc;
 use crate::client::object::File;
 use crate::console::Session;
 use crate::kernel::{BranchId, LoggedInput, ProcId, Time};
+use crate::view::base::entity::Entity;
 use crate::view::base::traffic_class::Class;
 use crate::view::events::filter::Filter;
 use crate::view::events::step_index::{Hop, StepIndex};
+use crate::view::model::Caption;
+use crate::view::query::in_use::in_use;
 use crate::world::{
     Awaited, Gate, Growth, History, Input, KEYFRAME_INTERVAL, Role, WorkerCommand, Workers, World,
 };
@@ -124,6 +127,22 @@ impl Timeline {
     /// Returns the last input of the current branch that is no reply of a worker.
     pub(super) fn last_action(&self) -> Option<&Input> {
         self.inputs().iter().map(|logged| &logged.input).rfind(|input| !input.is_reply())
+    }
+
+    /// Returns the things that the user's program or command works with at the moment of this caption.
+    pub(super) fn in_use(&self, caption: &Caption) -> Vec<Entity> {
+        let world = self.world();
+        let actor = match self.last_action() {
+            Some(Input::Call { client, .. } | Input::Program { client, .. }) => {
+                world.process(client)
+            }
+            _ => None,
+        };
+        let is_at_work = match actor.and_then(|actor| world.program(actor)) {
+            Some(program) => program.is_running(),
+            None => self.console().is_running(world),
+        };
+        in_use(world, &caption.entities().cloned().collect::<Vec<_>>(), actor, is_at_work)
     }
 
     /// Returns the hops and visible events of the current branch.

@@ -7,6 +7,7 @@ pub mod causes;
 pub(crate) mod fence;
 pub mod files;
 pub mod flow;
+pub(crate) mod in_use;
 pub(crate) mod overlap;
 pub(crate) mod partition;
 pub(crate) mod promotion;

@@ -18,8 +18,11 @@ use super::axis::{TimeAxis, round_up};
 const INTERVALS: u64 = 160;
 /// The width and the height of the box in which the lines are drawn; it is stretched to fit.
 const BOX: f64 = 1000.0;
-/// The number of characters of a fault's label, and the part of the width after which the next may begin.
+/// The number of characters in a line of a fault's label, and the part of the width that they take.
 const FAULT_LABEL: (usize, f64) = (26, 0.7);
+/// The classes of a label's lines, from the lowest up. The style sheet makes room for them.
+const LABEL_LINES: [&str; 3] =
+    ["chart-fault-label", "chart-fault-label second", "chart-fault-label third"];
 
 /// One of the charts: a row of their table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -259,21 +262,38 @@ impl Chart {
         let (length, room) = FAULT_LABEL;
         let (mut labels, mut free) = (Vec::new(), 0.0);
         for (from, _, what) in &self.faults {
-            let (x, what) = (self.axis.place(*from), short(what, length));
-            let width = room * what.chars().count() as f64 / length as f64;
+            let (x, lines) = (self.axis.place(*from), wrapped(what));
+            let longest = lines.iter().map(|line| line.chars().count()).max().unwrap_or(0);
+            let width = room * longest as f64 / length as f64;
             let left = x.min(1.0 - width);
             if left >= free {
                 let (x, anchor) = if left < x { (1.0, "end") } else { (x, "start") };
-                labels.push(
-                    text("chart-fault-label", (x, 0.0), what)
-                        .attr("text-anchor", anchor)
-                        .attr("dy", "-0.4em"),
-                );
+                labels.extend(lines.into_iter().zip(LABEL_LINES.into_iter().enumerate()).map(
+                    |(line, (above, class))| {
+                        let dy = format!("{}em", rounded(-0.4 - 1.15 * above as f64, 2));
+                        text(class, (x, 0.0), line).attr("text-anchor", anchor).attr("dy", dy)
+                    },
+                ));
                 free = left + width;
             }
         }
         labels
     }
+}
+
+/// Returns the lines of a fault's label, the last one first.
+fn wrapped(what: &str) -> Vec<String> {
+    let (length, mut lines) = (FAULT_LABEL.0, Vec::<String>::new());
+    for word in what.split(' ') {
+        let is_last = lines.len() == LABEL_LINES.len();
+        match lines.last_mut() {
+            Some(line) if is_last || line.chars().count() + word.chars().count() < length => {
+                line.extend([" ", word]);
+            }
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines.iter().rev().map(|line| short(line, length)).collect()
 }
 
 fn percent(place: f64) -> String {

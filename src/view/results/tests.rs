@@ -109,6 +109,14 @@ fn only_charts_with_values_are_shown_and_their_data_can_be_read() {
 }
 
 #[test]
+fn a_long_label_of_a_fault_takes_more_lines() {
+    let shapes = format!("{:?}", runs(&[("now", &world(true))]).charts()[0].shapes());
+    for line in ["\"the next ack of checkout\"", "\"will get lost\""] {
+        assert!(shapes.contains(line), "{line}: {shapes}");
+    }
+}
+
+#[test]
 fn the_time_axis_has_round_ticks_and_finds_the_time_of_a_click() {
     let secs = |secs| Time::ZERO + Span::secs(secs);
     let labels = |axis: TimeAxis| axis.ticks().map(|(_, label)| label).collect::<Vec<_>>();

@@ -21,6 +21,8 @@ use super::{StageContext, stream_health, summary, tapes, up_state};
 const WIDE: f64 = 210.0;
 /// The highest number of bars under a server.
 const BARS: usize = 4;
+/// The widths that are tried for the name beside a crown.
+const CROWN_LABEL: [f64; 3] = [130.0, 90.0, 60.0];
 
 /// Draws all servers, cluster by cluster.
 pub(super) fn draw(
@@ -29,12 +31,16 @@ pub(super) fn draw(
     selection: Option<&Entity>,
 ) -> Vec<ServerHex> {
     let (world, streams) = (view.names.world(), view.streams);
-    let mut drawn = Vec::new();
+    let mut drawn: Vec<ServerHex> = Vec::new();
     for (n, (cluster, layout)) in
         world.topology().clusters.iter().zip(&view.layout.clusters).enumerate()
     {
         let crowned = crowned(world, streams, n, selection);
         let rivals = rivals(streams, n, selection);
+        // With several streams, the crown alone does not say whose it is.
+        let is_ambiguous = streams.iter().filter(|stream| stream.cluster == n).nth(1).is_some();
+        let named = crowned.filter(|_| is_ambiguous && !layout.folded && rivals.is_empty());
+        let (first, before) = (drawn.len(), placer.clone());
         for (name, centre) in cluster.servers.iter().zip(&layout.servers) {
             let full_name = format!("{}/{name}", cluster.name);
             let Some(process) = world.process(&full_name) else { continue };
@@ -66,7 +72,7 @@ pub(super) fn draw(
             };
             let crowned = match layout.folded {
                 true => leads > 0,
-                false => crowned == Some(process) || rival.is_some(),
+                false => crowned.is_some_and(|(server, _)| server == process) || rival.is_some(),
             };
             let mut hex = ServerHex {
                 selected: view.selected.is_focus(&entity),
@@ -96,6 +102,14 @@ pub(super) fn draw(
             }
             hex.a11y = a11y::server(view.names, streams, view.faults, &hex);
             drawn.push(hex);
+        }
+        let own = drawn.get_mut(first..).unwrap_or_default();
+        if let Some((server, name)) = named
+            && let Some(at) = own.iter().position(|hex| hex.process == server && hex.crowned)
+        {
+            let label = crown_label(name, &own[at], own, layout.panel, &before);
+            placer.take_label(label.as_ref());
+            own[at].leads = label;
         }
     }
     drawn
@@ -142,29 +156,53 @@ fn spread(text: String, centre: Point, radius: f64) -> Label {
     }
 }
 
-/// Returns the server with the crown: the leader of the selected stream of this cluster, or else of its first
-/// stream that has one.
-fn crowned(
+/// Returns as much of a name as there is room for at the right or the left of a server's crown.
+fn crown_label(
+    name: &str,
+    hex: &ServerHex,
+    all: &[ServerHex],
+    panel: Rect,
+    placer: &LabelPlacer,
+) -> Option<Label> {
+    let is_covered = |rect: &Rect| {
+        all.iter().filter(|other| other.process != hex.process).any(|other| {
+            let (Point { x, y }, r) = (other.centre, other.radius);
+            let with_bars = Rect::new(x - r, y - r, 2.0 * r, 2.0 * r + 24.0);
+            with_bars.overlaps(rect) || other.cross.is_some_and(|cross| cross.overlaps(rect))
+        })
+    };
+    let sides = |width: f64| {
+        let right = spread(fit(name, TextStyle::SmallMono, width), hex.centre, hex.radius);
+        let at = Point::new(hex.centre.x - 9.0, right.at.y);
+        [right.clone(), Label { at, anchor: Anchor::End, ..right }]
+    };
+    CROWN_LABEL.into_iter().flat_map(sides).find(|label| {
+        let rect = label.rect();
+        panel.contains(&rect) && placer.is_free(&rect) && !is_covered(&rect)
+    })
+}
+
+/// Returns the server with the crown, and the name of what it leads: the selected stream of this cluster, or
+/// else its first stream that has a leader.
+fn crowned<'a>(
     world: &World,
-    streams: &[StreamView<'_>],
+    streams: &[StreamView<'a>],
     cluster: usize,
-    selection: Option<&Entity>,
-) -> Option<ProcId> {
+    selection: Option<&'a Entity>,
+) -> Option<(ProcId, &'a str)> {
     let wanted = match selection {
         Some(
             Entity::Stream { cluster: c, name } | Entity::Message { cluster: c, stream: name, .. },
         ) if *c == cluster => Some(name),
         // For a consumer it is the consumer's own leader, which delivers the messages.
         Some(Entity::Consumer { cluster: c, stream, name }) if *c == cluster => {
-            return world.consumer(cluster, stream, name)?.leader();
+            return Some((world.consumer(cluster, stream, name)?.leader()?, &**name));
         }
         _ => None,
     };
-    let mut own = streams.iter().filter(|stream| stream.cluster == cluster);
-    match wanted {
-        Some(name) => own.find(|stream| stream.name == name)?.leader(),
-        None => own.find_map(StreamView::leader),
-    }
+    let own = streams.iter().filter(|stream| stream.cluster == cluster);
+    own.filter(|stream| wanted.is_none_or(|name| stream.name == name))
+        .find_map(|stream| Some((stream.leader()?, &**stream.name)))
 }
 
 /// Returns the servers that believe that they lead the selected stream of a cluster, or else any stream, if

@@ -139,7 +139,7 @@ pub(super) fn ProgramOutput(
             <pre data-testid="program-output">
                 <For
                     each=move || output.with(|output| output.pieces().cloned().collect::<Vec<_>>())
-                    key=|piece| (piece.number, piece.stream as u8, piece.text.clone())
+                    key=|piece| (piece.number, piece.stream as u8, piece.text.clone(), piece.begins)
                     children=printed
                 />
             </pre>
@@ -155,9 +155,15 @@ fn earlier_fragment(fragment: Fragment) -> impl IntoView {
     view! { <pre>{fragment.code}</pre>{error} }
 }
 
-fn printed(piece: Piece) -> impl IntoView {
-    let Piece { stream, text, .. } = piece;
+fn printed(piece: Piece) -> AnyView {
+    let Piece { stream, text, begins, .. } = piece;
+    if let Some(number) = begins {
+        let label = format!("Fragment {number}");
+        return view! { <span class="program__fragment" role="separator" aria-label=label></span> }
+            .into_any();
+    }
     view! { <span class:error=stream == Stream::Stderr class:note=stream == Stream::Note>{text}</span> }
+        .into_any()
 }
 
 /// Returns a hint, with a button that puts its correction into the editor.

@@ -31,6 +31,29 @@ fn no_label_runs_over_another_at_any_hop_and_size() {
     }
 }
 
+#[test]
+fn among_several_streams_the_crown_names_its_own() {
+    let mut player = Player::new(World::new(one_order()).unwrap());
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let crown = |player: &mut Player| {
+        let model = player.view_model();
+        no_overlap(&labels(&model), "with a crown");
+        let crowned = model.stage.servers.iter().find(|hex| hex.crowned).unwrap();
+        crowned.leads.as_ref().map(|label| label.text.clone())
+    };
+    assert_eq!(crown(&mut player), None);
+    player.enter("nats stream add PARCELS");
+    while player.tick(250.0) {}
+    for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0), (1280.0, 640.0)] {
+        let hints = LayoutHints { width, height, ..LayoutHints::default() };
+        player.dispatch(PlayerCommand::SetHints(hints));
+        assert_eq!(crown(&mut player).as_deref(), Some("ORDERS"), "{width} x {height}");
+    }
+    let stream = Entity::Stream { cluster: 0, name: "PARCELS".into() };
+    player.dispatch(PlayerCommand::Select(Some(stream)));
+    assert_eq!(crown(&mut player).as_deref(), Some("PARCELS"));
+}
+
 fn labels(model: &ViewModel) -> Vec<(String, Rect)> {
     let mut all: Vec<(String, Rect)> = Vec::new();
     let mut add = |label: &Label| all.push((label.text.clone(), label.rect()));
@@ -41,6 +64,7 @@ fn labels(model: &ViewModel) -> Vec<(String, Rect)> {
     }
     for server in servers {
         add(&server.name);
+        server.leads.iter().for_each(&mut add);
         server.mark.iter().for_each(|mark| add(&mark.label));
     }
     for app in apps {

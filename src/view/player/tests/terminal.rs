@@ -77,3 +77,48 @@ fn a_line_that_was_not_typed_asks_nothing() {
     watch(&mut player);
     assert!(printed(&player).contains("Stream A was created"));
 }
+
+#[test]
+fn the_caption_tells_of_an_open_question_until_the_user_turns_away() {
+    let mut player = player();
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let asks = |player: &mut Player| {
+        watch(player);
+        player.view_model().caption.text().strip_prefix("The console waits for").map(str::to_owned)
+    };
+    player.type_text("nats stream rm");
+    assert_eq!(asks(&mut player).unwrap(), " your answer: Select a Stream.");
+    player.type_text("ORDERS");
+    assert!(asks(&mut player).unwrap().contains("Really delete"));
+    player.dispatch(PlayerCommand::First);
+    assert_eq!(asks(&mut player), None);
+    player.dispatch(PlayerCommand::Last);
+    assert!(asks(&mut player).is_some());
+    player.enter("fault crash n3");
+    assert_eq!(asks(&mut player), None);
+}
+
+#[test]
+fn the_stream_of_a_command_comes_into_view() {
+    let mut player = Player::new(World::new(crate::world::scenes::empty_regions()).unwrap());
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    player.type_text("s add A --subjects a; s add A --subjects b -s eu-west");
+    watch(&mut player);
+    for (line, cluster) in
+        [("pub -J a 1", 0), ("pub -J b 1", 1), ("s purge A -f --js-domain eu-west", 1)]
+    {
+        player.type_text(line);
+        watch(&mut player);
+        let stream = Entity::Stream { cluster, name: "A".into() };
+        assert_eq!(player.view_model().entities_to_show()[0], stream, "{line}");
+    }
+}
+
+#[test]
+fn a_step_down_of_the_meta_leader_is_played_until_there_is_a_new_one() {
+    let mut player = player();
+    player.type_text("nats server cluster step-down && echo next");
+    watch(&mut player);
+    let output = printed(&player);
+    assert!(output.contains("New leader elected") && output.ends_with("next\n"), "{output}");
+}

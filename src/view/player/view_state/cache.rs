@@ -74,6 +74,7 @@ pub(super) struct Cache {
     pub(super) classes: Cached<Vec<(Class, bool)>>,
     pub(super) faults: Cached<Arc<Faults>>,
     pub(super) programs: Cached<Arc<Programs>>,
+    pub(super) in_use: Cached<Vec<Entity>>,
     pub(super) diagram: Cached<Arc<Diagram>>,
     pub(super) lesson: Cached<Option<Arc<LessonView>>>,
     pub(super) wire: Cached<Arc<Vec<WireLine>>>,

@@ -155,6 +155,7 @@ impl ViewState {
             // The exact sentence is shown only where it differs from the story.
             details: details.filter(|exact| exact.text() != caption.text()),
             shows_details: self.details,
+            in_use: self.in_use(playback, &caption),
             caption,
             wire: if self.hides_wire { Arc::default() } else { self.wire(timeline) },
             inspection: self.inspection(timeline),
@@ -210,6 +211,17 @@ impl ViewState {
         self.cache
             .stage
             .get(key, || Arc::new(stage::build(world, slots, hints, selection, hover, plain)))
+    }
+
+    fn in_use(&mut self, playback: &Playback, caption: &Caption) -> Vec<Entity> {
+        if playback.is_in_lesson() {
+            return Vec::new();
+        }
+        let timeline = playback.timeline();
+        let end = caption.event.map_or(0, |event| event.0);
+        let key =
+            Key { hover: None, selection: None, hints: None, end, ..self.sliced_key(timeline) };
+        self.cache.in_use.get(key, || timeline.in_use(caption))
     }
 
     fn faults(&mut self, timeline: &Timeline) -> Arc<Faults> {

@@ -412,3 +412,29 @@ fn a_hostile_worker_harms_only_its_own_program() {
         assert!(ends || page.player.reached() > start, "{reply:.80}");
     }
 }
+
+#[test]
+fn the_output_shows_where_a_later_fragment_begins() {
+    let mut page = ran("print one");
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "print two".to_owned() });
+    page.settle();
+    let output = page.program().output;
+    let pieces: Vec<_> = output.pieces().map(|piece| (piece.begins, &*piece.text)).collect();
+    assert_eq!(pieces, [(None, "one\n"), (Some(2), ""), (None, "two\n")]);
+}
+
+#[test]
+fn a_running_program_and_its_stream_stay_in_view() {
+    let mut page = Page::new();
+    page.start(TWO_ORDERS);
+    let app = Entity::App(page.player.world().process(NAME).unwrap());
+    assert_eq!(page.player.view_model().entities_to_show()[0], app);
+    page.settle();
+    seek_last_order(&mut page);
+    let wanted = [Entity::Stream { cluster: 0, name: "ORDERS".into() }, app];
+    // Most of these moments are about servers.
+    for _ in 0..4 {
+        assert!(page.player.view_model().entities_to_show().starts_with(&wanted));
+        page.player.dispatch(PlayerCommand::StepBack);
+    }
+}
