@@ -75,6 +75,15 @@ pub(super) struct IssuedOp {
     pub(super) ended: Option<Time>,
 }
 
+/// The work of a command before its questions. It does not repeat that when it runs again with the answers.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Earlier {
+    /// Its operations.
+    pub(super) ops: Vec<IssuedOp>,
+    /// Its output.
+    pub(super) lines: Vec<Line>,
+}
+
 /// The output of a line so far.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Output {

@@ -17,7 +17,7 @@ impl Session {
         line: &Invocation,
         world: &World,
     ) -> EntryKind {
-        if action == ContextAction::Select && line.arg(0).is_none() && self.lookups.is_some() {
+        if action == ContextAction::Select && line.arg(0).is_none() && self.earlier.is_some() {
             let questions =
                 vec![Question::argument("Select a Context").among(self.contexts.names(world))];
             return EntryKind::Fixed(Output {

@@ -26,7 +26,7 @@ pub(super) use terminal::{Label, base_name, new_file};
 use super::complete::{Completion, complete};
 use super::contexts::Contexts;
 use super::echo::echo;
-use super::entry::{Entry, EntryKind, IssuedOp, Output, State};
+use super::entry::{Earlier, Entry, EntryKind, IssuedOp, Output, State};
 use super::facts::Facts;
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
@@ -45,8 +45,8 @@ pub struct Session {
     entries: Vec<Entry>,
     files: Vec<Arc<File>>,
     awaited: Option<String>,
-    /// While a person enters a line, who can answer questions: its operations before earlier questions.
-    lookups: Option<Vec<IssuedOp>>,
+    /// While a person enters a line, who can answer questions: its work before earlier ones.
+    earlier: Option<Earlier>,
     contexts: Contexts,
 }
 
@@ -67,7 +67,7 @@ impl Session {
             entries: Vec::new(),
             files: Vec::new(),
             awaited: None,
-            lookups: None,
+            earlier: None,
             contexts: Contexts::default(),
         }
     }
@@ -150,9 +150,8 @@ impl Session {
             }
             Parsed::Run(mut invocation) => {
                 let mut notes = self.contexts.connect(&mut invocation, &self.client, world);
-                // It has printed them before its question.
-                if self.lookups.as_ref().is_some_and(|lookups| !lookups.is_empty()) {
-                    notes.clear();
+                if let Some(earlier) = &self.earlier {
+                    notes.retain(|note| earlier.lines.iter().all(|line| line.text != *note));
                 }
                 if invocation.verb == Verb::MetaStepDown {
                     let (what, inputs) = meta_leader::step_down(invocation, world);
@@ -310,7 +309,7 @@ impl Session {
         let path = invocation.arg(1).filter(|_| invocation.verb == Verb::ObjectPut);
         let file = path.or_else(|| invocation.text("config")).and_then(|path| self.file(path));
         invocation.set_file(file.cloned());
-        if self.lookups.is_some() {
+        if self.earlier.is_some() {
             invocation.set("@terminal", "true");
         }
         let (mut ops, call) = match self.first_call(&invocation, process, console, world) {

@@ -41,7 +41,7 @@ impl Session {
                     }));
                 }
             };
-            let known = self.lookups.iter().flatten().find_map(|issued| {
+            let known = self.earlier.iter().flat_map(|earlier| &earlier.ops).find_map(|issued| {
                 let is_unused = ops.iter().all(|used| used.op != issued.op);
                 let record = client.op(issued.op).filter(|record| *record.call == call)?;
                 (is_unused && record.outcome.is_some()).then_some((issued, record))

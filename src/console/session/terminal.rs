@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use crate::client::object::{File, Hasher};
-use crate::console::entry::{EntryKind, IssuedOp, Output};
+use crate::console::entry::{Earlier, EntryKind, Output};
 use crate::console::format::ibytes;
 use crate::console::line::{Line, LineKind};
 use crate::world::{Input, World};
@@ -27,18 +27,18 @@ pub(in crate::console) enum Label {
 }
 
 impl Session {
-    /// Enters a line that is shown with a label. It can ask questions if it gets `lookups`: its operations
-    /// before earlier questions. Returns the inputs for the world.
+    /// Enters a line that is shown with a label. It can ask questions if it gets its `earlier` work,
+    /// which may be none. Returns the inputs for the world.
     pub(in crate::console) fn enter_as(
         &mut self,
         label: Label,
         line: &str,
-        lookups: Option<Vec<IssuedOp>>,
+        earlier: Option<Earlier>,
         world: &World,
     ) -> Vec<Input> {
-        self.lookups = lookups;
+        self.earlier = earlier;
         let inputs = self.enter(line, world);
-        self.lookups = None;
+        self.earlier = None;
         let last = self.entries.last();
         if last.is_some_and(|it| it.position == world.position() && it.line == line.trim()) {
             self.label_last(label);

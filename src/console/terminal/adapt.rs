@@ -1,5 +1,5 @@
-//! The `nats` command in a line that cannot run as it is printed: one that starts it in a container, or has the
-//! syntax of an earlier CLI.
+//! The `nats` command in a line that cannot run as it is printed: one that starts it in a container, or
+//! has the syntax of an earlier CLI.
 
 use crate::console::commands::{CREDENTIALS, real};
 use crate::console::parse::{Parsed, parse};
@@ -49,8 +49,8 @@ pub(super) fn takes_anything(word: &str) -> bool {
         || CREDENTIALS.iter().any(|flag| flag.name == name && !flag.is_switch())
 }
 
-/// Returns the line for a benchmark in the syntax of natscli 0.1, `nats bench SUBJECT --pub 1`, if these words
-/// are one. It has one client, which publishes if any did.
+/// Returns the line for a benchmark in the syntax of natscli 0.1, `nats bench SUBJECT --pub 1`, if these
+/// words are one. It has one client, which publishes if any did.
 pub(super) fn bench(words: &[&str]) -> Option<String> {
     let (mut words, mut flags) = (words.strip_prefix(&["nats"])?.iter().copied(), Vec::new());
     let mut plain = Vec::new();

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use crate::client::object::File;
 use crate::world::{Input, World};
 
-use super::entry::{IssuedOp, State};
+use super::entry::{Earlier, State};
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
 use super::question::{Purpose, Question, is_yes};
@@ -31,8 +31,8 @@ pub struct Terminal {
     has_failed: bool,
     /// True if the last command that started runs in the background.
     is_detached: bool,
-    /// The operations of the current command before it asked. It does not repeat them when it runs again.
-    lookups: Vec<IssuedOp>,
+    /// The work of the current command before it asked.
+    earlier: Earlier,
     /// The number of the session's entries, and the world's position, when it began to ask.
     asked_at: (usize, u64),
 }
@@ -155,7 +155,8 @@ impl Terminal {
         match output.state {
             State::NotYet | State::Running => return,
             State::Failed if !output.questions.is_empty() => {
-                self.lookups.extend_from_slice(entries[index].ops());
+                self.earlier.ops.extend_from_slice(entries[index].ops());
+                self.earlier.lines.extend(output.lines);
                 self.asked_at = (entries.len(), world.position());
                 return *phase = Phase::Asking(output.questions.into());
             }
@@ -192,7 +193,7 @@ impl Terminal {
             _ => {
                 let Some(command) = self.waiting.pop_front() else { return Vec::new() };
                 let label = Label::Command(command.text.clone());
-                self.lookups.clear();
+                self.earlier = Earlier::default();
                 if command.needs_success == Some(self.has_failed) {
                     let result = if self.has_failed { "failed" } else { "succeeded" };
                     let hint = Line::hint(format!("Not run, because the command before {result}."));
@@ -207,8 +208,8 @@ impl Terminal {
             Plan::Enter(line, notes) => {
                 let is_first = matches!(label, Label::Command(_));
                 // No one would notice a question from the background.
-                let lookups = (!command.in_background).then(|| self.lookups.clone());
-                let inputs = session.enter_as(label, &line, lookups, world);
+                let earlier = (!command.in_background).then(|| self.earlier.clone());
+                let inputs = session.enter_as(label, &line, earlier, world);
                 self.is_detached = command.in_background;
                 let entry = session.entries().last().filter(|_| !command.in_background);
                 self.current =
