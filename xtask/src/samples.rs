@@ -1,5 +1,5 @@
 //! The code samples that lessons and the inspector show: Go is compiled, and the other languages run against
-//! the real nats-server. Python also runs in the page's runtime, against the engine.
+//! the real nats-server. Python and JavaScript also run in the page's sandbox, against the engine.
 
 use std::path::Path;
 
@@ -7,7 +7,7 @@ use anyhow::Result;
 use xshell::{Shell, cmd};
 
 use crate::util::{all, build_binary, build_example, files_ending_in, root};
-use crate::{clients, tools};
+use crate::{clients, requirements, tools};
 
 const NATS_GO: &str = "github.com/nats-io/nats.go";
 const NATS_GO_VERSION: &str = "v1.53.1";
@@ -27,7 +27,8 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
 
 fn run_as_fragments(sh: &Shell, folder: &Path) -> Result<()> {
     let engine = build_example(sh, "program")?;
-    cmd!(sh, "node --test --test-reporter=spec tests/programs/python-samples.mjs")
+    cmd!(sh, "node --test --test-reporter=spec tests/programs/samples.mjs")
+        .env("CHROMIUM", requirements::browser()?)
         .env("PROGRAM", engine)
         .env("SNIPPETS", folder.join("snippets.json"))
         .run()?;

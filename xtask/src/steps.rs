@@ -136,7 +136,7 @@ const STEPS: &[Step] = &[
         name: "lessons",
         about: "the code that lessons show does what they say on the real nats-server",
         lane: Lane::Servers,
-        requires: &[Python, Node],
+        requires: &[Python, Node, Browser],
         run: samples::check,
     },
     Step {
