@@ -46,7 +46,10 @@ async function fetchFile({ name, url, size }, onBytes) {
         "without Node, or its folder programs was not uploaded completely.",
     );
   }
-  if (response.size !== size) throw new Error("The site has been updated. Reload the page.");
+  // Firefox takes a compressed file for whole even if its connection has broken.
+  if (response.size !== size) {
+    throw new Error("The download is incomplete, or the site has been updated. Reload the page.");
+  }
   onBytes(size);
   return response;
 }
