@@ -62,7 +62,7 @@ impl UserProgram {
         match act {
             ActKind::Open { conn, host, port } => {
                 if self.sockets.open(cx, conn, &host)
-                    && !std::mem::replace(&mut self.memory.knows_region, true)
+                    && !std::mem::replace(&mut self.knows_region, true)
                 {
                     let (host, region) = (at_most(&host.into(), MAX_HOST), &self.region);
                     self.output

@@ -80,8 +80,6 @@ struct Memory {
     /// The time of its last activity: an input of the user, a message for it, or an act other than waiting.
     active_at: Time,
     is_interrupted: bool,
-    /// True once its output has said where addresses lead.
-    knows_region: bool,
 }
 
 /// A user's program.
@@ -96,6 +94,8 @@ pub struct UserProgram {
     sockets: Sockets,
     memory: Memory,
     has_ended: bool,
+    /// True once its output has said where addresses lead.
+    knows_region: bool,
 }
 
 /// Reading.
@@ -194,6 +194,7 @@ impl UserProgram {
             sockets: Sockets::new(servers, max_payload),
             memory: Memory::default(),
             has_ended: false,
+            knows_region: false,
         }
     }
 

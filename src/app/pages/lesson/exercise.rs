@@ -22,8 +22,9 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
         model.lesson.as_ref().map(|view| view.test.clone()).unwrap_or_default()
     });
     let has_passed = move || matches!(*state.read(), TestState::Passed(_));
+    // While the test is computed, it stays at 0, and the stage shows the progress.
     let percent = move || match *state.read() {
-        TestState::Running(percent) => Some(percent),
+        TestState::Running(percent @ 1..) => Some(percent),
         _ => None,
     };
     // Progress alone must not scroll the text, nor make a screen reader repeat it.
