@@ -1,6 +1,8 @@
 //! Faults for the page: the active ones, the possible ones for the selected thing, and the words on a faulty
 //! thing. All of it comes from the table of faults.
 
+use std::collections::BTreeSet;
+
 use crate::kernel::{ProcId, ProcState};
 use crate::world::faults::{CUT, FAULTS, MenuEntry, MenuTarget, Target};
 use crate::world::{Fault, FaultKind, Input, Node, World};
@@ -17,7 +19,8 @@ use crate::view::query::partition::partitions;
 pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
     let names = Names::new(world);
     let faults = world.faults();
-    let between = |fault: &Fault| cut_between(names, fault);
+    let apart = clusters_apart(names, &faults);
+    let between = |fault: &Fault| cut_between(names, fault).filter(|pair| apart.contains(pair));
     // The links between two clusters are one fault anyway.
     let inside = |n: &usize| faults.get(*n).is_some_and(|fault| between(fault).is_none());
     let partitions = partitions(names, &faults, (0..faults.len()).filter(inside).collect());
@@ -65,6 +68,19 @@ pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
     more.retain(|action| world.check(&action.input).is_ok());
     let levels = selection.map_or_else(Vec::new, |entity| fault_levels::levels(world, entity));
     Faults { active: active.collect(), more, levels, parties: parties.collect() }
+}
+
+/// Returns the pairs of clusters between whose servers all links are cut.
+fn clusters_apart(names: Names<'_>, faults: &[Fault]) -> BTreeSet<(usize, usize)> {
+    let world = names.world();
+    let cuts = || faults.iter().filter(|fault| *fault.kind == CUT);
+    let cut: Vec<Entity> = cuts().filter_map(|fault| entity(names, fault)).collect();
+    let servers = |cluster| world.processes_of(cluster).filter(|id| !world.is_removed(*id));
+    let mut pairs: BTreeSet<_> = cuts().filter_map(|fault| cut_between(names, fault)).collect();
+    pairs.retain(|(one, other)| {
+        servers(*one).all(|a| servers(*other).all(|b| cut.contains(&Entity::link(a, b))))
+    });
+    pairs
 }
 
 /// Returns the two clusters between which a link is cut.

@@ -93,6 +93,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             Links::Clusters(words) => {
                 warning(90, "links cut|The links between {} and {} are cut", &words)
             }
+            Links::Of(words) => warning(90, "links cut|{} links of {} are cut", &words),
             Links::Several(count) => warning(90, "links cut|{} links are cut", &[count]),
         },
         EventKind::LinkHealed { peer } => match links(cx, *peer) {
@@ -105,6 +106,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             Links::Clusters(words) => {
                 template(66, "links work|The links between {} and {} work again", &words)
             }
+            Links::Of(words) => template(66, "links work|{} links of {} work again", &words),
             Links::Several(count) => template(66, "links work|{} links work again", &[count]),
         },
         EventKind::LinkBlocked { peer } => {
@@ -239,6 +241,8 @@ enum Links<'a> {
     Clusters([Word<'a>; 2]),
     /// All links between two clusters of a super-cluster.
     Gateway([Word<'a>; 2]),
+    /// A number of links, and the process at which they all end.
+    Of([Word<'a>; 2]),
     Several(Word<'a>),
 }
 
@@ -249,9 +253,22 @@ fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
     if world.gateway_between(cx.event.place, peer).is_some() && cx.alike().len() == pairs {
         return Links::Gateway([Word::Cluster(here), Word::Cluster(there)]);
     }
-    match cx.alike().len() as u64 {
-        1 => Links::One([Word::Me, Word::Who(peer)]),
+    let ends_all = |end: &ProcId| {
+        cx.step.events().all(|event| match event.kind {
+            EventKind::LinkCut { peer } | EventKind::LinkHealed { peer } => {
+                [event.place, peer].contains(end)
+            }
+            _ => true,
+        })
+    };
+    let count = cx.alike().len();
+    match [cx.event.place, peer].into_iter().find(ends_all) {
+        _ if count == 1 => Links::One([Word::Me, Word::Who(peer)]),
+        // The only server of a cluster stands for that cluster.
+        Some(end) if here == there || count != pairs || world.server(end).is_none() => {
+            Links::Of([Word::Spelled(count as u64), Word::Who(end)])
+        }
         _ if here != there => Links::Clusters([Word::Cluster(here), Word::Cluster(there)]),
-        count => Links::Several(Word::Spelled(count)),
+        _ => Links::Several(Word::Spelled(count as u64)),
     }
 }

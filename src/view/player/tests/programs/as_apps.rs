@@ -1,10 +1,10 @@
 //! Programs as applications: on the stage, at the console, and in the flow of time.
 
 use crate::kernel::{ProcId, Span};
-use crate::view::PlayerCommand;
 use crate::view::model::{LinkState, ProgramState};
-use crate::world::Input;
-use crate::world::faults::{CRASH, CUT, POWER_CUT};
+use crate::view::{Player, PlayerCommand};
+use crate::world::faults::{CRASH, CUT, POWER_CUT, partition};
+use crate::world::{Input, World, scenes};
 
 use super::fake::Page;
 use super::{FOR_EVER, NAME, TWO_ORDERS, apply, ran, run, seek_last_order, stop};
@@ -30,6 +30,23 @@ fn its_line_stays_with_its_last_server() {
     page.settle();
     assert_eq!(ends(&mut page), before);
     assert!(!lines(&mut page)[0].2);
+}
+
+#[test]
+fn isolating_it_is_one_fault_that_leaves_the_regions_joined() {
+    let world = World::new(scenes::named("empty-regions").unwrap()).unwrap();
+    let mut page = Page::of(Player::new(world));
+    page.start("connect");
+    page.settle();
+    let parties = page.player.view_model().faults.parties.clone();
+    let (own, others): (Vec<String>, _) = parties.into_iter().partition(|name| name == NAME);
+    apply(&mut page, Input::Fault(partition(&[own, others], false)));
+    page.settle();
+    let model = page.player.view_model();
+    let [fault] = &model.faults.active[..] else { panic!("{:?}", model.faults.active) };
+    assert!(fault.text.starts_with("python-1 is cut off from"), "{}", fault.text);
+    let mut captions = model.playback.events.iter().filter_map(|moment| moment.caption.as_ref());
+    assert!(captions.any(|caption| caption.contains("links of python-1 are cut")));
 }
 
 #[test]
