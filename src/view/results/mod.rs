@@ -19,6 +19,13 @@ pub use listing::{Listing, ListingRow, Target};
 pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share a Nats-Msg-Id, or if the \
     second is a retry or a fault's copy of the first; equal payloads are not enough.";
 
+/// The note on the headline of a run with a bucket.
+const LOST_UPDATE: &str =
+    "A lost update is not a lost message: the bucket stores both puts. The timeline marks it.";
+/// The same for a run with a program and an outage.
+const BUFFERED: &str = "Without a connection, a program's client keeps its publishes for later. They count \
+    when they are sent, even if the program has had a timeout.";
+
 /// The number of counts in the table of publishes. The tables stand side by side in a low drawer.
 const PUBLISH_COUNTS: usize = 6;
 /// The number of characters that fit above a column of counts.
@@ -37,6 +44,8 @@ pub struct Runs {
     pub reached: Time,
     /// True if the run on the stage has a key-value bucket.
     pub has_bucket: bool,
+    /// True if it has a user's program.
+    pub has_program: bool,
 }
 
 /// A row of the table of counts.
@@ -122,6 +131,7 @@ impl Runs {
         // A reader adds the numbers up, so a missing message is in only one of them.
         let both = results.left_behind_among(Count::Unreachable);
         let named = both + results.left_behind_among(Count::Lost);
+        let stored_anyway = results.count(Count::StoredAnyway);
         let others = [
             (both, "left behind and unreachable"),
             (results.count(Count::LeftBehind).saturating_sub(named), "left behind"),
@@ -129,7 +139,9 @@ impl Runs {
             (results.count(Count::Skipped), "skipped"),
             (results.count(Count::ProcessedTwice), "processed twice"),
             (results.count(Count::Unreachable) - both, "unreachable"),
-            (results.count(Count::StoredAnyway), "stored without an ack"),
+            (stored_anyway, "stored without an ack"),
+            (results.count(Count::Unanswered).saturating_sub(stored_anyway), "unanswered"),
+            (results.count(Count::Rejected), "rejected"),
         ];
         let others = others.into_iter().filter(|(number, _)| *number > 0);
         let others = others.map(|(number, state)| format!("{} {state}", grouped(number)));
@@ -139,9 +151,11 @@ impl Runs {
     }
 
     /// Returns what the headline does not count, where a user may expect it to.
-    pub fn headline_note(&self) -> Option<&'static str> {
-        let note = "A lost update is not a lost message: the bucket stores both puts. The timeline marks it.";
-        self.headline().filter(|_| self.has_bucket).map(|_| note)
+    pub fn headline_note(&self) -> Option<String> {
+        let has_outage = self.row(Count::LongestOutage).cells.iter().any(|cell| cell.is_trouble);
+        let notes = [(self.has_bucket, LOST_UPDATE), (self.has_program && has_outage, BUFFERED)];
+        let notes: Vec<&str> = notes.iter().filter(|it| it.0).map(|(_, note)| *note).collect();
+        self.headline().filter(|_| !notes.is_empty()).map(|_| notes.join(" "))
     }
 
     /// Returns the charts that have something to show. Those in which two runs differ most come first,

@@ -35,6 +35,7 @@ fn runs(worlds: &[(&str, &World)]) -> Runs {
         cursor: worlds[0].1.now(),
         reached: worlds[0].1.now(),
         has_bucket: false,
+        has_program: false,
     }
 }
 
@@ -52,6 +53,25 @@ fn the_table_shows_where_two_runs_differ() {
     assert!(
         drawn.contains("run-0") && drawn.contains("run-1") && drawn.contains("the next ack of")
     );
+}
+
+#[test]
+fn the_headline_names_the_publishes_that_no_stream_took() {
+    let mut world = world(false);
+    let leader = world.streams()[0].leader().unwrap();
+    let crash = CRASH.at(world.name(leader));
+    world.try_apply_input(&crash).unwrap();
+    world.run_until(world.now() + Span::millis(500));
+    publish(&mut world);
+    let headline = runs(&[("", &world)]).headline().unwrap();
+    assert_eq!(headline, "0 messages lost, 0 stored twice, 1 unanswered");
+    let headers = vec![("Nats-Expected-Stream".to_owned(), "OTHER".to_owned())];
+    let message = Draft { subject: "orders.new".into(), headers, ..Draft::default() };
+    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    world.run_until(world.now() + Span::secs(10));
+    world.try_apply_input(&Input::Call { client: "checkout".into(), call }).unwrap();
+    world.run_until(world.now() + Span::secs(1));
+    assert!(runs(&[("", &world)]).headline().unwrap().ends_with("1 unanswered, 1 rejected"));
 }
 
 #[test]

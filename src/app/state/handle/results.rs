@@ -26,6 +26,7 @@ impl PlayerHandle {
                 cursor: player.world().now(),
                 reached: player.reached(),
                 has_bucket,
+                has_program: player.world().programs().next().is_some(),
             }
         })
     }
