@@ -79,7 +79,8 @@ impl Token {
     }
 }
 
-/// Returns the commands of a block. If some lines have a prompt, the others are output, and are skipped.
+/// Returns the commands of a block. If some lines have a prompt, the others are output and are skipped,
+/// unless they begin with `nats`.
 pub(super) fn split(block: &str) -> Vec<Command> {
     let is_text = |line: &&str| !line.is_empty() && !line.starts_with(['#', '`']);
     let first = block.lines().map(str::trim).find(is_text);
@@ -90,6 +91,7 @@ pub(super) fn split(block: &str) -> Vec<Command> {
     while let Some(line) = lines.next() {
         let line = match after_prompt(line, has_angles) {
             Some(line) => line,
+            None if line.starts_with("nats ") => line,
             None if has_prompts || line.trim_start().starts_with("```") => continue,
             None => line,
         };
@@ -331,6 +333,7 @@ mod tests {
             ("kubectl exec -n nats box -- nats rtt --creds=${C}", &["nats rtt --creds=${C}"]),
             ("docker exec nats nats rtt; A=b nats rtt", &["nats rtt", "nats rtt"]),
             ("docker run --name nats -p 1:1 nats -js", &["docker run --name nats -p 1:1 nats -js"]),
+            ("$ pub a 1\nnats: error: x\nnats pub a 2", &["pub a 1", "nats pub a 2"]),
             ("> pub a 1\nPublished\n> pub a 2", &["pub a 1", "pub a 2"]),
             ("pub a '{\n \"b\": \"#; && $c\"\n}'", &["pub a '{\n \"b\": \"#; && $c\"\n}'"]),
             ("pub a b\\;c#d 2>&1 >/dev/null", &["pub a b\\;c#d"]),
