@@ -15,14 +15,19 @@ const CAUSES = [
   ],
   [
     [10008],
-    "JetStream cannot answer now, usually because a leader is being elected or too few servers are up.",
+    "JetStream cannot answer now, usually because a leader is being elected or too few servers can be " +
+      "reached.",
   ],
   [["JetStreamNotEnabled"], "No stream answered: either none has this subject, or it has no leader now."],
   [
     ["NoResponders", "503"],
     "Nothing listens on this subject: no application is subscribed, and no stream with a leader has it.",
   ],
-  [[10014, 10059], "The stream, bucket or consumer does not exist. Create it first, or check its name."],
+  [
+    [10014, 10059],
+    "The stream, bucket or consumer does not exist here. Create it first, or check its name. If it is in " +
+      'another region, pass { domain: "REGION" } to jetstream().',
+  ],
   [["connection refused"], "No server could be reached: they are down or cut off."],
   [
     ["ClosedConnectionError", "DrainingConnectionError", "CONNECTION_CLOSED", "CONNECTION_DRAINING"],

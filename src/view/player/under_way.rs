@@ -196,7 +196,10 @@ impl Found<'_> {
         for (process, _, program) in world.programs().filter(|one| one.1 == ProcState::Up) {
             let name = world.name(process);
             if program.is_stalled(now) {
-                self.add(Due::Blocked, format!("{name} does not go on until you press Run"));
+                self.add(
+                    Due::Blocked,
+                    format!("{name} waits until you choose it in the tab Program and press Run"),
+                );
             } else if program.is_fresh(now) || program.is_awake(now) {
                 self.add(Due::Soon, format!("{name} is running"));
             } else if program.is_busy(now) && world.connected_to(process).is_none() {

@@ -7,6 +7,7 @@ import warnings
 
 from . import corrections, lines, rewrite
 
+_DOMAIN = ' If it is in another region, use nc.jetstream(domain="REGION").'
 # Patterns for the last line of a traceback, each with its advice. `\1` is the pattern's first group.
 _ADVICE = {
     r"ModuleNotFoundError: .*?'(nats\.(client|jetstream))'":
@@ -17,8 +18,9 @@ _ADVICE = {
         r"Nothing has defined \1 here. A fragment sees the globals of earlier ones, but not the variables"
         r" inside a function such as main().",
     r"FileNotFoundError: .*'(.+)'": r"There is no file \1. Drop it on the page, or use the sample model.pkl.",
-    r"BucketNotFoundError": "This bucket does not exist yet. Create it first.",
-    r"^NotFoundError": "The stream, consumer or message does not exist. Create it first, or check its name.",
+    r"BucketNotFoundError": "This bucket does not exist here. Create it first." + _DOMAIN,
+    r"^NotFoundError":
+        "The stream, consumer or message does not exist here. Create it first, or check its name." + _DOMAIN,
     r"'coroutine' object (has no attribute|is not)": "An await is missing: this is not the result yet.",
     r"can't start new thread": "There are no threads here. Use asyncio.create_task() instead.",
     r"asyncio.run\(\) cannot be called|event loop is already running":
@@ -37,7 +39,7 @@ _CLIENT_ADVICE = {
     r"NoStreamResponseError|NoRespondersError":
         "No stream answered: either none has this subject, or it has no leader now.",
     r"ServiceUnavailableError":
-        "JetStream cannot answer now, usually because a leader is being elected or too few servers are up.",
+        "JetStream cannot answer now, usually because a leader is being elected or too few servers can be reached.",
     r"NoServersError|ConnectionRefusedError": "No server could be reached: they are down or cut off.",
     r"ConnectionClosedError|ConnectionDrainingError":
         "The connection has ended, by close() or drain(), or because no server was reached for too long.",
