@@ -23,8 +23,8 @@ pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share
 const LOST_UPDATE: &str =
     "A lost update is not a lost message: the bucket stores both puts. The timeline marks it.";
 /// The same for a run with a program and an outage.
-const BUFFERED: &str = "Without a connection, a program's client keeps its publishes for later. They count \
-    when they are sent, even if the program has had a timeout.";
+const BUFFERED: &str = "Without a connection, a program's client may keep its publishes for later. They \
+    count only when they are sent, even if the program has had a timeout.";
 
 /// The number of counts in the table of publishes. The tables stand side by side in a low drawer.
 const PUBLISH_COUNTS: usize = 6;
