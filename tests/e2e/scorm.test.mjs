@@ -160,7 +160,7 @@ test("a lesson with a program brings Python, and runs it", () =>
     const frame = await begin(page, lesson, { core: { lesson_location: "3" } });
     await editor(frame).getByText("print the ticket").waitFor();
     await control(frame, "Run").click();
-    await frame.getByTestId("test-result").getByText("20 tickets were sold").waitFor();
+    await frame.getByTestId("test-result").getByText("The two sellers sell 20 tickets").waitFor();
   }));
 
 test("without a platform, the lesson plays and says that nothing is saved", () =>
