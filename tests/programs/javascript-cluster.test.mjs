@@ -61,9 +61,9 @@ test("errors from the cluster get a sentence about their cause, with both client
     }
   }
 
-  await fails('nc.request("nobody")', /no application is subscribed/);
+  await fails('nc.request("unknown")', /no application is subscribed/);
   await fails('nc.request("mute")', /^No answer came in time/);
-  await fails('js.publish("nobody")', /no stream/i);
+  await fails('js.publish("unknown")', /no stream/i);
   await fails('jsm.streams.info("S")', /does not exist/);
   for (const name of ["n1", "n2", "n3"].filter((name) => !own.includes(name))) {
     await scene.command({ do: "enter", line: `fault crash ${name}` });

@@ -97,9 +97,9 @@ test("an error from the cluster has only the user's line, and a sentence about i
 pull = await js.pull_subscribe("s", "d")
 await nc.subscribe("mute")
 print(nc._server_info["server_name"])`);
-  await fails('await nc.request("nobody")', "NoRespondersError", /^No application/);
+  await fails('await nc.request("unknown")', "NoRespondersError", /^No application/);
   await fails('await nc.request("mute")', "TimeoutError", /^No reply/);
-  await fails('await js.publish("nobody")', "NoStreamResponseError", /^No stream/);
+  await fails('await js.publish("unknown")', "NoStreamResponseError", /^No stream/);
   await fails('await js.publish("mute")', "TimeoutError", /^No answer/);
   await fails("await pull.fetch(1, timeout=1)", "TimeoutError", /^No message/);
   for (const name of ["n1", "n2", "n3"].filter((name) => !own.includes(name))) {
