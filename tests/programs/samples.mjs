@@ -1,6 +1,6 @@
 // The page's samples run in Chromium's sandbox against the engine, in Python and JavaScript, one of each kind
 // of call. `lesson programs` has written them to the file $SNIPPETS and the folder node beside it.
-// tests/clients/python/snippets.py runs them on the real server; here it runs in Pyodide, and makes what each
+// tests/clients/python/snippets.py runs them on the real server. Here as there, fixtures.py makes what each
 // sample expects to find.
 
 import assert from "node:assert/strict";
@@ -20,10 +20,10 @@ const LANGUAGES = {
 };
 
 const PREPARE = `
-wanted = kind, names = snippets.parse(sample["shows"])
+wanted = kind, names = fixtures.parse(sample["shows"])
 for info in await js.streams_info():
     await js.delete_stream(info.config.name)
-await snippets.set_up(nc, js, sample, wanted)
+await fixtures.set_up(nc, js, sample, wanted)
 if kind == "Object":
     await (await js.object_store(names["store"])).put(names["name"], b"small")`;
 
@@ -63,12 +63,10 @@ async function runAndStop(language, code) {
 before(async () => {
   sandbox = await openSandbox();
   scene = new Scene("empty", sandbox.startWorker);
-  for (const name of ["snippets.py", "notes.py", "ports.py"]) {
-    const text = readFileSync(new URL(`../clients/python/${name}`, import.meta.url), "utf8");
-    await scene.command({ do: "file", name, text });
-  }
+  const text = readFileSync(new URL("../clients/python/fixtures.py", import.meta.url), "utf8");
+  await scene.command({ do: "file", name: "fixtures.py", text });
   for (const language of Object.keys(LANGUAGES)) programs[language] = await scene.start(language);
-  await runToEnd("python", "import snippets\nawait nc.subscribe('svc.>', cb=snippets.answer)");
+  await runToEnd("python", "import fixtures\nawait nc.subscribe('svc.>', cb=fixtures.answer)");
 });
 after(() => Promise.resolve(scene?.close()).finally(sandbox?.close));
 

@@ -1,6 +1,7 @@
 //! Programs with official clients: each runs on the real nats-server and on the bridge, and must print the
 //! same, section by section.
 
+use std::env;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
@@ -44,10 +45,11 @@ pub(crate) fn node(sh: &Shell) -> Result<()> {
     })
 }
 
-/// Returns a call of a script in `tests/clients/python`, which can import nats-py.
+/// Returns a call of a script in `tests/clients/python`, which can import nats-py and `goldenlib`.
 pub(crate) fn python_script<'a>(sh: &'a Shell, name: &str) -> Result<Cmd<'a>> {
     let python = tools::python(sh)?;
-    Ok(cmd!(sh, "{python} tests/clients/python/{name}").env("PYTHONPATH", tools::nats_py(sh)?))
+    let libraries = env::join_paths([tools::nats_py(sh)?, root().join("tests/conformance")])?;
+    Ok(cmd!(sh, "{python} tests/clients/python/{name}").env("PYTHONPATH", libraries))
 }
 
 /// Builds a program of `tests/clients/rust` and returns its path.

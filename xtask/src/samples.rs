@@ -20,8 +20,8 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
     cmd!(sh, "{lesson} programs {folder} {lessons...} tests/clients/samples.md").quiet().run()?;
     all([
         compile_go(sh, &folder.join("go")),
-        run_on_real_server(sh, &folder),
         run_as_fragments(sh, &folder),
+        run_on_real_server(sh, &folder),
     ])
 }
 

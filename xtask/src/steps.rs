@@ -99,7 +99,9 @@ const STEPS: &[Step] = &[
         run: |sh| {
             let python = tools::python(sh)?;
             all([
-                cmd!(sh, "{python} tests/conformance/test_versus.py").run().map_err(Into::into),
+                cmd!(sh, "{python} -m unittest discover tests/conformance")
+                    .run()
+                    .map_err(Into::into),
                 conformance::versus(sh, &conformance::fixed_histories()),
             ])
         },

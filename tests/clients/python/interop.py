@@ -19,7 +19,7 @@ import nats
 from nats.js.api import ObjectMeta
 from nats.js.errors import KeyNotFoundError, KeyWrongLastSequenceError, ObjectNotFoundError
 
-from ports import free_ports
+from goldenlib.ports import free_port
 
 
 class Bridge:
@@ -28,8 +28,7 @@ class Bridge:
     def __init__(self, program, folder):
         self.program = program
         self.topology = os.path.join(folder, "topology.json")
-        servers = [{"name": "n%d" % n, "host": "127.0.0.1", "port": port}
-                   for n, port in enumerate(free_ports(3), 1)]
+        servers = [{"name": "n%d" % n, "host": "127.0.0.1", "port": free_port()} for n in (1, 2, 3)]
         with open(self.topology, "w") as f:
             json.dump({"clusters": [{"name": "c1", "servers": servers}]}, f)
         self.url = "nats://127.0.0.1:%d" % servers[0]["port"]

@@ -103,9 +103,9 @@ async def check(home, leaf, clean, note):
     for _ in range(3):
         found = []
         for form in ("seen", "right"):
-            for each in (home, leaf):
-                await clean(each)
             try:
+                for each in (home, leaf):
+                    await clean(each)
                 found.append(await works([each.connected_url.geturl() for each in (home, leaf)], note, form))
             except Exception as why:
                 print("    %s: %r" % (form, why))

@@ -1,0 +1,287 @@
+"""Makes on a server what a sample of the page expects to find, and checks what the sample has made.
+
+snippets.py uses it with the real server, and tests/programs/samples.mjs in Pyodide, with the engine.
+"""
+import asyncio
+import base64
+import json
+import re
+
+import nats.js.errors
+
+
+class Refused(Exception):
+    """An error of the JetStream API."""
+
+
+async def api(nc, subject, body=None):
+    """A call of the JetStream API, whatever nats-py knows of it."""
+    answer = await nc.request("$JS.API." + subject, json.dumps(body).encode() if body else b"", timeout=10)
+    answer = json.loads(answer.data)
+    if "error" in answer:
+        raise Refused("%s: %s" % (subject, answer["error"]))
+    return answer
+
+
+def cluster_of(snippet, wanted):
+    """The cluster that a snippet is about."""
+    return wanted[1].get("cluster", snippet["home"])
+
+
+def bare(config):
+    """A configuration without what the server adds by itself, and without the seal: no stream can be created with it."""
+    return {k: v for k, v in config.items() if k not in ("metadata", "sealed")}
+
+
+async def clean(nc):
+    """No streams are left."""
+    # A busy cluster may name a stream once more that is being deleted, or not yet one that was just made.
+    quiet = 0
+    while quiet < 3:
+        names = (await api(nc, "STREAM.NAMES"))["streams"] or []
+        quiet = 0 if names else quiet + 1
+        for name in names:
+            answer = await nc.request("$JS.API.STREAM.DELETE." + name, b"", timeout=10)
+            if json.loads(answer.data).get("error", {}).get("code", 404) != 404:
+                raise RuntimeError("%s is not deleted: %s" % (name, answer.data))
+        await asyncio.sleep(0.05)
+
+
+async def set_up_change(nc, snippet, wanted):
+    """The streams and consumers as the step found them: the snippet changes one of them."""
+    for stream in snippet["before"]:
+        if stream["cluster"] != cluster_of(snippet, wanted):
+            continue
+        config = bare(stream["config"])
+        await api(nc, "STREAM.CREATE." + config["name"], config)
+        for consumer in stream["consumers"]:
+            if consumer.get("durable_name"):
+                body = {"stream_name": config["name"], "config": bare(consumer)}
+                await api(nc, "CONSUMER.CREATE.%s.%s" % (config["name"], consumer["name"]), body)
+
+
+async def set_up(nc, js, snippet, wanted):
+    """The streams of the lesson's world; of what the snippet itself makes, only what it needs."""
+    if wanted[0] in ("Stream", "Bucket", "Store", "Consumer") and snippet["title"].startswith("Change "):
+        return await set_up_change(nc, snippet, wanted)
+    if wanted[0] in ("Stream", "Bucket", "Store"):
+        return
+    # A call that a client made finds what was there before it.
+    for stream in snippet["before" if wanted[0] == "Call" else "streams"]:
+        if stream["cluster"] != cluster_of(snippet, wanted):
+            continue
+        config = bare(stream["config"])
+        await api(nc, "STREAM.CREATE." + config["name"], config)
+        for consumer in stream["consumers"] if wanted[0] != "Consumer" else []:
+            if not consumer.get("durable_name"):
+                continue  # one that a library made for itself
+            body = {"stream_name": config["name"], "config": bare(consumer)}
+            await api(nc, "CONSUMER.CREATE.%s.%s" % (config["name"], consumer["name"]), body)
+        # What a mirror or source brought comes from elsewhere.
+        copies = config.get("mirror") or config.get("sources")
+        last = 0
+        for message in stream["messages"] if not copies else []:
+            # A message has the sequence that it has in the lesson, and a key its revision: others come before it, if
+            # the stream takes any subject.
+            filler = config["subjects"][0].replace(">", "filler").replace("*", "filler")
+            if message["seq"] > last + 1 and filler != config["subjects"][0]:
+                for _ in range(last + 1, message["seq"]):
+                    await js.publish(filler, b"")
+                await api(nc, "STREAM.PURGE." + config["name"], {"filter": filler})
+            last = message["seq"]
+            data = base64.b64decode(message["data"])
+            # What was expected of the stream when it was published, it need not be any more.
+            headers = {k: v for k, v in message["headers"] if not k.startswith("Nats-Expected-")}
+            if wanted[0] == "Publish":
+                # The snippet is to store its message, which would otherwise be a duplicate.
+                headers.pop("Nats-Msg-Id", None)
+            ack = await js.publish(message["subject"], data, headers=headers or None)
+            if "Get" == wanted[0] and ack.seq != message["seq"]:
+                raise RuntimeError("the world's messages are not numbered without gaps")
+        if wanted[0] == "Work" and config["name"] == wanted[1]["stream"]:
+            consumer = next(c for c in stream["consumers"] if c["name"] == wanted[1]["consumer"])
+            pattern = consumer.get("filter_subject") or config["subjects"][0]
+            await js.publish(pattern.replace(">", "x").replace("*", "x"), b"something to do")
+
+
+def objects(stream):
+    """The objects of a store's stream: what their meta messages say, and their data."""
+    found, chunks = {}, {}
+    for message in stream["messages"]:
+        data, tokens = base64.b64decode(message["data"]), message["subject"].split(".")
+        if tokens[2] == "M":
+            meta = json.loads(data)
+            found[meta["name"]] = (meta, b"".join(chunks.get(meta["nuid"], [])))
+        else:
+            chunks.setdefault(tokens[3], []).append(data)
+    return found
+
+
+def is_broken(snippet, wanted):
+    """Whether the snippet gets an object of which something is missing: then it must fail, as in the lesson."""
+    if wanted[0] != "Object" or wanted[1]["call"] != "Get":
+        return False
+    store = next(s for s in snippet["streams"] if s["config"]["name"] == "OBJ_" + wanted[1]["store"])
+    meta, data = objects(store)[wanted[1]["name"]]
+    return len(data) != meta["size"]
+
+
+def same(shown, real, keys):
+    for key in keys:
+        if shown.get(key) != real.get(key):
+            raise AssertionError("%s is %r, the lesson has %r" % (key, real.get(key), shown.get(key)))
+
+
+async def listed(store):
+    """The objects of a store that are not deleted."""
+    try:
+        return await store.list(ignore_deletes=True)
+    except nats.js.errors.NotFoundError:
+        return []
+
+
+# What nats-py sets in the stream of a bucket, and others do not, or the other way round.
+OF_PYTHON = ["allow_direct", "deny_delete", "duplicate_window", "allow_msg_ttl"]
+
+# What the CLI sets in each stream, and the server in all.
+OF_OTHERS = ["allow_direct", "mirror_direct", "metadata"]
+
+
+def left_out(snippet):
+    """The options that the program in Python names in a comment, as it cannot have them."""
+    return re.findall(r"# Not included: (\w+)", snippet["python"])
+
+
+async def stored(nc, stream):
+    """The messages of a stream: subject, payload and headers, in order."""
+    state, found = (await api(nc, "STREAM.INFO." + stream))["state"], []
+    for sequence in range(state["first_seq"], state["last_seq"] + 1):
+        try:
+            message = (await api(nc, "STREAM.MSG.GET." + stream, {"seq": sequence}))["message"]
+        except Refused:
+            continue  # It is deleted.
+        lines = base64.b64decode(message.get("hdrs", "")).decode().split("\r\n")[1:]
+        headers = [[part.strip() for part in line.split(":", 1)] for line in lines if line]
+        found.append(entry(message["subject"], message.get("data", ""), headers))
+    return found
+
+
+def entry(subject, data, headers):
+    """A message without what the clients expected of the stream."""
+    headers = [[k, seconds(v) if k == "Nats-TTL" else v] for k, v in headers if not k.startswith("Nats-Expected-")]
+    return subject, data, sorted(headers)
+
+
+def seconds(ttl):
+    """A TTL, which clients write as a number of seconds or as `1h0m0s`, as such a number."""
+    parts = re.findall(r"(\d+)([hms])", ttl)
+    return str(sum(int(n) * {"h": 3600, "m": 60, "s": 1}[unit] for n, unit in parts)) if parts else ttl
+
+
+def entries(stream):
+    """The messages of a stream in the lesson's world."""
+    return [entry(m["subject"], m["data"], m["headers"]) for m in stream["messages"]]
+
+
+async def look(nc, snippet, wanted, before, language):
+    """Whether the server has what the snippet makes."""
+    kind, names = wanted
+    own = [stream for stream in snippet["streams"] if stream["cluster"] == cluster_of(snippet, wanted)]
+    streams = {stream["config"]["name"]: stream for stream in own}
+    if kind in ("Bucket", "Call") and language == "python" and "mirror" in left_out(snippet):
+        return
+    if kind in ("Bucket", "Store"):
+        name = "KV_" + names["bucket"] if kind == "Bucket" else "OBJ_" + names["store"]
+        real = (await api(nc, "STREAM.INFO." + name))["config"]
+        keys = ["name", "subjects", "max_msgs_per_subject", "max_age", "max_bytes", "discard", "storage", "num_replicas",
+                "allow_direct", "allow_rollup_hdrs", "subject_delete_marker_ttl", "mirror"]
+        keys += ["deny_delete", "max_msg_size"] if kind == "Bucket" else []
+        same(streams[name]["config"], real, [key for key in keys if language == "python" or key not in OF_PYTHON])
+    elif kind == "Call":
+        names = (await api(nc, "STREAM.NAMES"))["streams"] or []
+        if sorted(names) != sorted(streams):
+            raise AssertionError("the streams are %r, the lesson has %r" % (names, list(streams)))
+        for name, stream in streams.items():
+            real = (await api(nc, "STREAM.INFO." + name))["config"]
+            same(stream["config"], real, ["subjects", "max_msgs", "max_age", "max_msgs_per_subject", "num_replicas"])
+            # A watch leaves a consumer of its own behind.
+            consumers = [consumer["name"] for consumer in (await api(nc, "CONSUMER.LIST." + name))["consumers"] or []
+                         if consumer["config"].get("durable_name")]
+            own = [consumer for consumer in stream["consumers"] if consumer.get("durable_name")]
+            if sorted(consumers) != sorted(consumer["name"] for consumer in own):
+                raise AssertionError("the consumers of %s are %r" % (name, consumers))
+            for consumer in own:
+                real = (await api(nc, "CONSUMER.INFO.%s.%s" % (name, consumer["name"])))["config"]
+                same(consumer, real, ["ack_wait", "max_deliver"])
+            # Objects have random names below, and a mirror follows in its own time.
+            if not name.startswith("OBJ_") and not stream["config"].get("mirror"):
+                found, wanted = await stored(nc, name), entries(stream)
+                if found != wanted:
+                    raise AssertionError("%s has %r, the lesson has %r" % (name, found[-2:], wanted[-2:]))
+    elif kind == "Key":
+        info = await api(nc, "STREAM.INFO.KV_" + names["bucket"])
+        writes = {"Put": 1, "Update": 1, "Delete": 1, "Purge": 1, "Create": None}.get(names["call"], 0)
+        after = info["state"]["last_seq"] - before["KV_" + names["bucket"]]
+        if writes is not None and after != writes:
+            raise AssertionError("it stores %d messages in the bucket" % after)
+        if after:
+            subject, data, headers = (await stored(nc, "KV_" + names["bucket"]))[-1]
+            marks = {"Delete": [["KV-Operation", "DEL"]],
+                     "Purge": [["KV-Operation", "PURGE"], ["Nats-Rollup", "sub"]]}.get(names["call"], [])
+            values = [m[1] for m in entries(streams["KV_" + names["bucket"]]) if m[0] == subject and not m[2]]
+            if headers != marks or data != ("" if marks else values[-1]):
+                raise AssertionError("it stores %r with %r" % (data, headers))
+    elif kind == "Object":
+        store = await nc.jetstream().object_store(names["store"])
+        if names["call"] == "Put":
+            real, (meta, _) = await store.get_info(names["name"]), objects(streams["OBJ_" + names["store"]])[names["name"]]
+            if (real.size, real.chunks, real.digest) != (meta["size"], meta["chunks"], meta["digest"]):
+                raise AssertionError("it puts %r, the lesson has %r" % (real, meta))
+            # Not through nats-py, which does not know all fields.
+            request = {"last_by_subj": "$O.%s.M.>" % names["store"]}
+            message = (await api(nc, "STREAM.MSG.GET.OBJ_" + names["store"], request))["message"]
+            said = json.loads(base64.b64decode(message["data"]))
+            keys = [key for key in ("description", "headers", "metadata") if meta.get(key)]
+            same(meta, said, [key for key in keys if language != "python" or key not in left_out(snippet)])
+        elif names["call"] == "Delete":
+            if any(info.name == names["name"] for info in await listed(store)):
+                raise AssertionError("the object is still there")
+    elif kind == "Stream":
+        real = (await api(nc, "STREAM.INFO." + names["name"]))["config"]
+        shown = streams[names["name"]]["config"]
+        # The server sets no window for duplicates if messages come from other streams; the CLI does.
+        copies = shown.get("mirror") or shown.get("sources")
+        skipped = OF_OTHERS + left_out(snippet) + (["duplicate_window"] if copies else [])
+        same(shown, real, [key for key in shown if key not in skipped])
+    elif kind == "Consumer":
+        real = (await api(nc, "CONSUMER.INFO.%s.%s" % (names["stream"], names["name"])))["config"]
+        shown = next(c for c in streams[names["stream"]]["consumers"] if c["name"] == names["name"])
+        same(shown, real, [key for key in shown if key not in OF_OTHERS + left_out(snippet)])
+    elif kind == "Publish":
+        after = {name: (await api(nc, "STREAM.INFO." + name))["state"]["last_seq"] for name in streams}
+        if sum(after.values()) != sum(before.values()) + 1:
+            raise AssertionError("it stores %r after %r" % (after, before))
+        name = next(name for name in streams if after[name] != before[name])
+        found = (await stored(nc, name))[-1]
+        if found not in entries(streams[name]):
+            raise AssertionError("it stores %r, which the lesson does not have" % (found,))
+    elif kind == "Work":
+        # An acknowledgement is not answered; the server may need a moment.
+        for _ in range(50):
+            info = await api(nc, "CONSUMER.INFO.%s.%s" % (names["stream"], names["consumer"]))
+            if info["num_ack_pending"] == 0 or names["answer"] == "Nak":
+                return
+            await asyncio.sleep(0.1)
+        raise AssertionError("the message is still out: %r" % info)
+
+
+def parse(shows):
+    """`Stream { cluster: "us-east", name: "TASKS" }` into its kind and its fields."""
+    fields = dict(re.findall(r'(\w+): "([^"]*)"', shows))
+    fields.update(re.findall(r"(answer|call): (\w+)", shows))
+    return shows.split(" ")[0], fields
+
+
+async def answer(msg):
+    """Answers the requests that a program sends."""
+    await msg.respond(b"an answer")
