@@ -10,7 +10,7 @@ import { DIST } from "./support/host.mjs";
 import { button, hopBack, openTab, pause, rest, select, status, toEnd } from "./support/page.mjs";
 import { code, control, editor, ends, printed, runCode, state } from "./support/program.mjs";
 import { ownSites } from "./support/site.mjs";
-import { PATIENCE } from "./support/wait.mjs";
+import { PATIENCE, drawn } from "./support/wait.mjs";
 
 const ownSite = ownSites({ before, after });
 
@@ -108,10 +108,13 @@ async function checksumInFirefox(address, language, text) {
     page.setDefaultTimeout(PATIENCE);
     await page.goto(address);
     await page.waitForSelector("html[data-started]");
+    await drawn(page);
     await page.select('[aria-label="Runs as"]', language);
     const content = await page.waitForSelector('[data-testid="editor"] >>> .cm-content');
     await content.focus();
     await content.evaluate((_, text) => document.execCommand("insertText", false, text), text);
+    // Puppeteer's click waits neither for the button nor for its place.
+    await drawn(page);
     await page.click('.program .pri[aria-disabled="false"]');
     await page.waitForSelector('[data-testid="program-state"]::-p-text(has finished)');
     await page.waitForSelector('[data-testid="playback"]:not([data-busy])');

@@ -102,7 +102,7 @@ for (const [name, launchBrowser] of Object.entries(BROWSERS)) {
     before(async () => {
       browser = await launchBrowser();
       page = await browser.newPage();
-      await page.goto(site.url + PAGE);
+      await page.goto(site.url + PAGE, { timeout: PATIENCE });
       await page.evaluate(() => {
         self.heard = [];
         self.channel = new BroadcastChannel("page");
@@ -168,7 +168,7 @@ test("the attempts get out of a worker that has no sandbox", async (t) => {
   const browser = await launch();
   t.after(() => browser.close());
   const page = await browser.newPage();
-  await page.goto(`${outside.url}/page`);
+  await page.goto(`${outside.url}/page`, { timeout: PATIENCE });
   outside.arrived.length = 0;
   const outcome = await page.evaluate((source) => {
     const worker = new Worker(URL.createObjectURL(new Blob([`${source}.then(() => postMessage(outcome))`])));
@@ -182,10 +182,10 @@ test("the attempts get out of a worker that has no sandbox", async (t) => {
 test("a runtime is fetched once, with progress, and one that is missing is explained", async (t) => {
   let isMissing = true;
   const read = (file) => readWithPage(isMissing && file.endsWith("worker.js") ? "nothing" : file);
-  const [host, browser] = [await startHost({ read }), await launch()];
+  const [browser, host] = [await launch(), await startHost({ read })];
   t.after(() => Promise.all([browser.close(), host.stop()]));
   const page = await browser.newPage();
-  await page.goto(host.url + PAGE);
+  await page.goto(host.url + PAGE, { timeout: PATIENCE });
   await assert.rejects(page.evaluate(() => start("javascript")), /404.*built without Node/);
 
   isMissing = false;

@@ -45,7 +45,7 @@ async function judge(scene, code) {
 for (const file of readdirSync(FOLDER)) {
   const text = readFileSync(FOLDER + file, "utf8");
   const [, start, solution] = /^--- start\n(.*?)^--- solution\n(.*?)^```/ms.exec(text) ?? [];
-  if (!solution) continue;
+  if (!solution && !EXPECTED[file]) continue;
   test(`only a repaired program passes ${file}`, async (t) => {
     const scene = new Scene(FOLDER + file);
     t.after(() => scene.close());
@@ -53,7 +53,7 @@ for (const file of readdirSync(FOLDER)) {
     const wrong = expected.wrong.map(([change, why]) => [change(start), why]);
     for (const [code, why] of [[start, expected.start], ["pass", expected.nothing], ...wrong]) {
       const result = await judge(scene, code);
-      assert.match(result.failed ?? JSON.stringify(result), why, code + JSON.stringify(result));
+      assert.match(result.failed ?? "", why, code + JSON.stringify(result));
     }
     const result = await judge(scene, solution);
     assert.ok(result.passed, JSON.stringify(result));

@@ -42,8 +42,10 @@ let sandbox, scene;
 const programs = {};
 
 async function runToEnd(language, code) {
-  const { done, error } = await scene.run(programs[language], code);
+  const { done, error, stderr } = await scene.run(programs[language], code);
   assert.ifError(error?.text);
+  // An error in a callback or a task is only printed.
+  assert.equal(stderr, "");
   assert.ok(done, "it ends");
 }
 
@@ -54,6 +56,7 @@ async function runAndStop(language, code) {
   const subject = code.match(/subscribe\(\s*"(.*?)"/)?.[1].replace(/[*>]/g, "x");
   if (subject) await runToEnd("python", `await nc.publish("${subject}", b"something new")`);
   const { stdout, stderr, fragments } = await scene.look(program);
+  assert.ifError(fragments.at(-1).error?.text);
   assert.equal(stderr, "");
   if (subject) assert.match(stdout, /something new/);
   // It may have wanted only one message.

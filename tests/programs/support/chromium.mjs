@@ -6,6 +6,7 @@ import { launch } from "../../e2e/support/browser.mjs";
 import { folderWith } from "../../e2e/support/course.mjs";
 import { startHost } from "../../e2e/support/host.mjs";
 import { PAGE, readWithPage } from "../../e2e/support/sandbox.mjs";
+import { PATIENCE } from "../../e2e/support/wait.mjs";
 
 const BUILD = fileURLToPath(new URL("../../../xtask/programs.mjs", import.meta.url));
 
@@ -13,9 +14,9 @@ const BUILD = fileURLToPath(new URL("../../../xtask/programs.mjs", import.meta.u
 export async function openSandbox() {
   const site = folderWith({});
   execFileSync(process.execPath, [BUILD, site]);
-  const [host, browser] = [await startHost({ read: (file) => readWithPage(file, site) }), await launch()];
+  const [browser, host] = [await launch(), await startHost({ read: (file) => readWithPage(file, site) })];
   const page = await browser.newPage();
-  await page.goto(host.url + PAGE);
+  await page.goto(host.url + PAGE, { timeout: PATIENCE });
 
   async function startWorker(language) {
     const worker = await page.evaluateHandle((language) => start(language), language);

@@ -63,8 +63,10 @@ export class Scene {
     await this.command({ do: "run", program, code });
     for (let left = ms; ; left -= STEP) {
       await this.command({ do: "wait", ms: STEP });
-      const { fragments, stdout, waits } = await this.look(program);
-      const result = { ...fragments.at(-1), stdout: stdout.replace(before.stdout, ""), waits };
+      const { fragments, stdout, stderr, waits } = await this.look(program);
+      assert.equal(fragments.length, before.fragments.length + 1, "the engine has taken the fragment");
+      const output = { stdout: stdout.replace(before.stdout, ""), stderr: stderr.replace(before.stderr, "") };
+      const result = { ...fragments.at(-1), ...output, waits };
       if (result.done || left <= 0) return result;
     }
   }
