@@ -5,8 +5,7 @@ use std::sync::Arc;
 
 use crate::client::object::File;
 use crate::console::Terminal;
-use crate::view::model::Caption;
-use crate::view::model::caption_builder::CaptionBuilder;
+use crate::view::model::{Caption, CaptionSpan};
 
 use super::Player;
 use super::command::PlayerCommand;
@@ -46,7 +45,9 @@ impl Player {
         let console = self.playback.timeline().console();
         let question = self.terminal.latest_question(console, self.world())?;
         let text = format!("The console waits for your answer: {}", question.text);
-        (!self.playback.is_stepping()).then(|| CaptionBuilder::default().text(&text).build())
+        // A question may end with a subject or a key, and a full stop would read as a part of that.
+        let spans = vec![CaptionSpan::Text(text)];
+        (!self.playback.is_stepping()).then(|| Caption { spans, ..Caption::default() })
     }
 
     /// Lets the terminal see the current moment.

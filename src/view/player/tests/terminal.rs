@@ -86,8 +86,10 @@ fn the_caption_tells_of_an_open_question_until_the_user_turns_away() {
         watch(player);
         player.view_model().caption.text().strip_prefix("The console waits for").map(str::to_owned)
     };
+    player.type_text("nats stream add A");
+    assert_eq!(asks(&mut player).unwrap(), " your answer: Subjects, such as orders.*");
     player.type_text("nats stream rm");
-    assert_eq!(asks(&mut player).unwrap(), " your answer: Select a Stream.");
+    assert_eq!(asks(&mut player).unwrap(), " your answer: Select a Stream");
     player.type_text("ORDERS");
     assert!(asks(&mut player).unwrap().contains("Really delete"));
     player.dispatch(PlayerCommand::First);
