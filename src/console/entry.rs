@@ -82,6 +82,8 @@ pub(super) struct Earlier {
     pub(super) ops: Vec<IssuedOp>,
     /// Its output.
     pub(super) lines: Vec<Line>,
+    /// True if it has asked for confirmation, and got it.
+    pub(super) is_confirmed: bool,
 }
 
 /// The output of a line so far.

@@ -113,6 +113,14 @@ pub enum UsageError {
         /// The existing clients.
         clients: Vec<String>,
     },
+    /// A user's program in place of a client.
+    #[error("{name} is a program, and does only what its code says")]
+    Program {
+        /// Its name.
+        name: String,
+        /// The clients that can run commands.
+        clients: Vec<String>,
+    },
 }
 
 fn select(path: &[&str]) -> String {
@@ -170,6 +178,10 @@ impl UsageError {
             Self::NoClient { clients, .. } => {
                 Some(format!("The clients are {}.", clients.join(", ")))
             }
+            Self::Program { clients, .. } => Some(format!(
+                "Change its code in the tab Program, or use one of these clients: {}.",
+                clients.join(", ")
+            )),
             _ => None,
         }
     }

@@ -141,6 +141,10 @@ impl<'a> Run<'a> {
     /// that begins with `before`.
     pub(crate) fn confirm(&mut self, line: &Invocation, before: &str, text: &str) -> ScriptResult {
         if line.on("force") {
+            // The output up to here stands above the question already.
+            if line.on("@confirmed") {
+                self.lines.clear();
+            }
             return Ok(());
         }
         self.prompt([Question::confirmation(text)])?;

@@ -275,7 +275,12 @@ impl Session {
         let facts = world_facts::facts(world);
         let Some((process, console)) = world_facts::client(world, client) else {
             let clients = world.clients().map(|(.., one)| one.name().to_string()).collect();
-            return Err(UsageError::NoClient { name: client.to_owned(), clients });
+            let name = client.to_owned();
+            return Err(if world.programs().any(|(process, ..)| world.name(process) == client) {
+                UsageError::Program { name, clients }
+            } else {
+                UsageError::NoClient { name, clients }
+            });
         };
         match invocation.verb {
             Verb::ServerLs => return Ok((fixed(servers::ls(&invocation, &facts), true), None)),
@@ -309,8 +314,11 @@ impl Session {
         let path = invocation.arg(1).filter(|_| invocation.verb == Verb::ObjectPut);
         let file = path.or_else(|| invocation.text("config")).and_then(|path| self.file(path));
         invocation.set_file(file.cloned());
-        if self.earlier.is_some() {
+        if let Some(earlier) = &self.earlier {
             invocation.set("@terminal", "true");
+            if earlier.is_confirmed {
+                invocation.set("@confirmed", "true");
+            }
         }
         let (mut ops, call) = match self.first_call(&invocation, process, console, world) {
             Ok(found) => found,

@@ -277,6 +277,7 @@ impl Terminal {
                 session.say(Label::Answer(shown), vec![Line::hint("Nothing was done.")], world);
                 return self.current = None;
             }
+            Purpose::Confirmation => self.earlier.is_confirmed = true,
             Purpose::Defaults if is_yes(&answer) => questions.clear(),
             Purpose::File { path, .. } if words.is_empty() => {
                 shown = show(&format!("{} bytes", answer.len()));

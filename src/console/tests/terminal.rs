@@ -136,11 +136,30 @@ fn whatever_takes_force_asks_without_it() {
         "s rm ORDERS",
     ] {
         let asked = r#"["Yes", "No"]"#;
-        user.follows(&[(line, asked), ("", "Nothing was done."), (line, asked)]);
+        user.follows(&[(line, asked), ("", "Nothing was done.")]);
+        let before = user.types(line);
+        assert!(before.ends_with(asked), "{line}: {before}");
         let output = user.types("y");
         assert!(!output.contains("error") && !output.contains(asked), "{line}: {output}");
+        // The text above the question is not printed again.
+        let shown = before.rsplit_once("\n? ").map(|(shown, _)| shown);
+        assert!(shown.is_none_or(|shown| !output.contains(shown)), "{line}: {output}");
     }
     assert!(user.world.streams().is_empty());
+}
+
+#[test]
+fn an_edit_shows_its_differences_once_whatever_it_asks() {
+    let mut user = user();
+    for (n, texts) in [&["", "y"][..], &["-f"], &["--trace", "y"]].into_iter().enumerate() {
+        let first = user.session.entries().len();
+        user.types(&format!("s edit --description v{n} {}", texts[0]));
+        user.types("ORDERS");
+        texts[1..].iter().for_each(|answer| _ = user.types(answer));
+        let output = user.waits(first);
+        assert!(output.contains("ORDERS was updated"), "{output}");
+        assert_eq!(output.matches("Differences").count(), 1, "{output}");
+    }
 }
 
 #[test]

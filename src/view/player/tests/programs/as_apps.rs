@@ -122,9 +122,13 @@ fn a_stream_says_that_it_has_lost_its_message() {
 #[test]
 fn the_console_knows_it() {
     let mut page = ran("connect");
-    for (line, answer) in
-        [("topology", "python-1"), ("app move python-1 us-east", "the tab Program")]
-    {
+    for (line, answer) in [
+        ("topology", "python-1"),
+        ("app move python-1 us-east", "the tab Program"),
+        ("nats pub a b --as python-1", "python-1 is a program"),
+        ("python-1> nats stream ls", "one of these clients: checkout, audit, cli."),
+        ("nats pub a b --as python-2", "there is no client"),
+    ] {
         page.player.enter(line);
         page.settle();
         let output = format!("{:?}", page.player.console_output().last().unwrap().1);
