@@ -244,7 +244,7 @@ fn unknown_places(line: &Invocation, world: &World) -> Vec<String> {
         notes.push(format!("No server here has the tag {tag}."));
     }
     if let Some(name) = line.domain().filter(|name| world.cluster_with_domain(name).is_none()) {
-        notes.push(format!("There is no JetStream domain {name} here. Leave out --js-domain."));
+        notes.push(format!("There is no JetStream domain {name} here. Leave it out."));
     }
     notes
 }

@@ -90,6 +90,10 @@ pub(super) fn from_file<T: DeserializeOwned>(
     let whole = serde_json::from_slice::<Value>(content).ok();
     let inner = whole.as_ref().and_then(|info| info.get("config")).map(Value::to_string);
     let config = go_json::from_slice(inner.as_ref().map_or(&content[..], String::as_bytes));
-    let config = config.map_err(|why| why.to_string());
-    run.check(&format!("invalid configuration in {path}"), config).map(Some)
+    config.map(Some).map_err(|why| {
+        let stop = run.fail(format!("invalid configuration in {path}: {why}"));
+        // The console keeps the file, so the same line would not ask for it again.
+        run.hint("Drop a corrected file on the console, or give --config a new name to paste one.");
+        stop
+    })
 }

@@ -154,6 +154,11 @@ fn tokens<'a>(mut line: &'a str, lines: &mut Lines<'a>) -> Vec<Token> {
                 }
                 (None, '#') if word.is_empty() => break,
                 (None, '&') if word == "2>" || chars.as_str().starts_with('>') => word.push(c),
+                // Elsewhere in a word, this sign is the wildcard of a subject, or text.
+                (None, '>') if is_flag_name(&word) => {
+                    end_word(&mut word, &mut tokens);
+                    word.push(c);
+                }
                 (None, ';' | '&' | '|') => {
                     end_word(&mut word, &mut tokens);
                     let is_double = c != ';' && chars.as_str().starts_with(c);
@@ -185,6 +190,13 @@ fn tokens<'a>(mut line: &'a str, lines: &mut Lines<'a>) -> Vec<Token> {
     }
     end_word(&mut word, &mut tokens);
     tokens
+}
+
+/// Returns whether a word is a flag without a value, such as `--json` or `-j`.
+fn is_flag_name(word: &str) -> bool {
+    word.strip_prefix("--")
+        .or_else(|| word.strip_prefix('-').filter(|letter| letter.len() == 1))
+        .is_some_and(|name| name.split('-').all(is_name))
 }
 
 /// Reads a command from its tokens. A here-document takes the lines that follow.
@@ -337,6 +349,8 @@ mod tests {
             ("> pub a 1\nPublished\n> pub a 2", &["pub a 1", "pub a 2"]),
             ("pub a '{\n \"b\": \"#; && $c\"\n}'", &["pub a '{\n \"b\": \"#; && $c\"\n}'"]),
             ("pub a b\\;c#d 2>&1 >/dev/null", &["pub a b\\;c#d"]),
+            ("s ls --json>a; s ls -j>>a", &["s ls --json", "s ls -j"]),
+            ("s add S --subjects=a.>; pub a -->", &["s add S --subjects=a.>", "pub a -->"]),
             ("bob> sub > --count 1\nsub a.>\nsub >", &["bob> sub > --count 1", "sub a.>", "sub >"]),
             (
                 "req $JS.API.INFO \"$5\"\npub a <b>c</b>",

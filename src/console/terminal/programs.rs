@@ -95,7 +95,7 @@ pub(super) fn plan(command: &Command, session: &Session) -> Plan {
         && command.output.is_none()
     {
         let filters = filters.join(" | ");
-        notes.push(Line::hint(format!("That is the whole output: `{filters}` cannot run here.")));
+        notes.push(Line::hint(format!("The output is not filtered: `{filters}` cannot run here.")));
         programs = kept;
     }
     match pipe(command, programs, session) {

@@ -231,6 +231,7 @@ fn text_comes_from_pipes_and_goes_to_files() {
         ),
         ("nats consumer add COPY --config c.json", "Ack Policy: All"),
         ("nats stream add X --config v", "invalid configuration in v"),
+        ("nats stream add X --config v", "give --config a new name"),
         ("ls", "s.json\nc.json"),
     ]);
 }
@@ -258,9 +259,15 @@ fn a_command_runs_without_what_only_its_tutorial_has() {
             "docker compose exec box nats stream ls --names",
             "ORDERS\nThat ran here, without `docker",
         ),
-        ("nats -s \"$URL\" --nsc x s ls --names | grep O | wc", "ORDERS\nThat is the whole output"),
-        ("echo a | grep b", "a\nThat is the whole output: `grep b` cannot"),
-        ("watch nats stream info | head", "? Select a Stream"),
+        (
+            "nats -s \"$URL\" --nsc x s ls --names | grep O | wc",
+            "ORDERS\nThe output is not filtered",
+        ),
+        ("echo a | grep b", "a\nThe output is not filtered: `grep b` cannot"),
+        (
+            "watch nats stream info | head",
+            "not filtered: `head` cannot run here.\n? Select a Stream",
+        ),
         ("1", "Information for Stream ORDERS"),
         ("nats bench --msgs=7 a --pub 2 --sub 2 --csv x", "as `nats bench pub a --msgs 7`"),
         ("nats bench b --js --syncpub --pub 1 --msgs 7", "msgs/sec"),
