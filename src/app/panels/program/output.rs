@@ -3,7 +3,7 @@
 use leptos::html::Div;
 use leptos::prelude::*;
 
-use crate::client::program::{Fragment, Hint, Piece, Source, Stream};
+use crate::client::program::{Fragment, Hint, Language, Piece, Source, Stream};
 use crate::view::editing::{example, line_at};
 use crate::view::model::{ProgramState, ProgramView};
 
@@ -64,13 +64,17 @@ pub(super) fn StateLine(
 }
 
 fn state(program: &ProgramView, is_playing: bool) -> String {
+    let globals = match program.language {
+        Language::Python => "The next code that you run can use its globals.",
+        Language::JavaScript => "The next code can use its globals, but not after Stop or an exit.",
+    };
     let state = match program.state {
         ProgramState::Dormant => "waits for you. Read its code, then press Run.",
         ProgramState::Running if is_playing => "is running.",
         ProgramState::Running => "is running, but time stands still. Press Play to go on.",
         ProgramState::Stopping => "is interrupted. Press Stop again to end it.",
-        ProgramState::Finished => "has finished. The next code that you run can use its globals.",
-        ProgramState::Failed => "has failed. The next code that you run can use its globals.",
+        ProgramState::Finished => &format!("has finished. {globals}"),
+        ProgramState::Failed => &format!("has failed. {globals}"),
         ProgramState::Paused => "is frozen.",
         ProgramState::Killed => "was killed. Run starts it again.",
         ProgramState::Stopped => "has ended. Run starts it again.",

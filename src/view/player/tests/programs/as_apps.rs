@@ -62,10 +62,8 @@ fn its_cut_link_is_drawn_and_the_heal_is_marked() {
     page.settle();
     assert_eq!(lines(&mut page).len(), 1);
     let marks = page.player.view_model().playback.events;
-    assert!(
-        marks.iter().any(|mark| mark.caption.as_ref().unwrap().contains("again")),
-        "{marks:#?}"
-    );
+    let is_heal = |text: &str| text.contains("The link between") && text.contains("works again");
+    assert!(marks.iter().any(|mark| is_heal(mark.caption.as_ref().unwrap())), "{marks:#?}");
 }
 
 #[test]
@@ -167,9 +165,11 @@ fn play_lets_a_long_sleep_pass() {
 fn an_action_after_the_last_moment_does_not_run_a_waiting_program_again() {
     let mut page = Page::new();
     page.start("connect\nsleep 1000\nagain");
-    while page.player.lookahead.is_some() {
+    let has_looked_ahead = (0..2_000).any(|_| {
         page.play(1);
-    }
+        page.player.lookahead.is_none()
+    });
+    assert!(has_looked_ahead);
     let timeline = page.player.playback.timeline();
     let last = timeline.moments().all().last().unwrap().cursor.at;
     page.player.dispatch(PlayerCommand::SeekTime(last + Span::millis(500)));

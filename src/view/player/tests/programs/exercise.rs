@@ -111,6 +111,7 @@ fn a_test_shows_its_progress_and_does_not_end_as_if_paused() {
     let mut percents = Vec::new();
     while let TestState::Running(percent) = panel(&mut page).test {
         percents.push(percent);
+        assert!(percents.len() < 2_000, "it ends");
         page.play(1);
     }
     assert!(percents.is_sorted() && percents.iter().any(|percent| (30..100).contains(percent)));
