@@ -93,6 +93,8 @@ async function toPress(page) {
 
 /** Presses it, and waits for the text that follows. */
 async function press(page, selector) {
+  // After a resize the layout may still change, and a button that moves under the pointer gets no click.
+  await drawn(page);
   const before = await page.getByTestId("beat").innerHTML();
   await page.locator(selector).first().click();
   await page.waitForFunction((before) => document.querySelector(".read").innerHTML !== before, before);
