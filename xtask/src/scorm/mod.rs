@@ -131,7 +131,7 @@ fn package(site: &Path, lessons: &[String], title: Option<&str>) -> Result<Files
     Ok(files)
 }
 
-/// Returns the files that all lessons need: the engine, and the scripts and styles that a page loads.
+/// Returns the files that all lessons need: the engine, and the scripts, styles and fonts that a page loads.
 fn shared_files(site: &Path) -> Result<Files> {
     let html = fs::read_to_string(site.join(EMBED_PAGE))?;
     let mut names = file_names(site)?;
@@ -141,6 +141,7 @@ fn shared_files(site: &Path) -> Result<Files> {
             && html.contains(&format!("\"./{name}\""))
     });
     names.push("lessons/index.json".to_owned());
+    names.extend(paths_below(site, "fonts").context("the site has no fonts")?);
     let mut files = copy(site, &names)?;
     for (name, text) in [
         ("launch.css", include_str!("launch.css")),
@@ -224,6 +225,7 @@ mod tests {
             ("own.md", "---\r\ntitle: Mine\r\n---\r\n\"><script>"),
             ("boot-1.js", ""),
             ("a.wasm", ""),
+            ("fonts/inter.woff2", ""),
             ("embed.js", ""),
             ("sw.js", ""),
         ] {
@@ -242,7 +244,14 @@ mod tests {
         let of_site: Vec<_> = files.keys().filter_map(|path| path.strip_prefix("site/")).collect();
         assert_eq!(
             of_site,
-            ["a.wasm", "boot-1.js", "lesson-2-two.html", "lessons/2-two.md", "lessons/index.json"]
+            [
+                "a.wasm",
+                "boot-1.js",
+                "fonts/inter.woff2",
+                "lesson-2-two.html",
+                "lessons/2-two.md",
+                "lessons/index.json",
+            ]
         );
         let manifest = text(&files, "imsmanifest.xml");
         for path in files.keys().filter(|path| *path != "imsmanifest.xml") {
