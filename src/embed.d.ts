@@ -10,40 +10,38 @@ export type Theme = "light" | "dark" | "auto";
 
 /** Something to show: by its name, as a link from Share, or as the text of a lesson. */
 export type Content =
-  | { lesson: string }
-  | { scene: string }
-  | { demo: string }
-  | { link: string }
-  | { markdown: string };
+  { lesson: string } | { scene: string } | { demo: string } | { link: string } | { markdown: string };
 
 /** A message to the frame. Only `getState` has a reply, unless something is wrong. */
-export type Request = Envelope & (
-  | { type: "play" }
-  | { type: "pause" }
-  | { type: "step"; step?: number }
-  | ({ type: "open" } & Content)
-  | { type: "theme"; theme: Theme }
-  | { type: "getState" }
-  | { type: "setState"; state: string }
-);
+export type Request = Envelope &
+  (
+    | { type: "play" }
+    | { type: "pause" }
+    | { type: "step"; step?: number }
+    | ({ type: "open" } & Content)
+    | { type: "theme"; theme: Theme }
+    | { type: "getState" }
+    | { type: "setState"; state: string }
+  );
 
 /** A message from the frame. Steps count from 1. */
-export type Report = Envelope & (
+export type Report = Envelope &
   /** The frame listens. It says so again, with `started`, when its engine runs. */
-  | { type: "ready"; started: boolean }
-  /** A step of a lesson is shown. */
-  | { type: "step"; lesson: string; step: number; of: number; title: string }
-  /** The learner has answered a question for the first time. */
-  | { type: "answered"; lesson: string; step: number; correct: boolean }
-  /** The learner is at the end. The score counts first answers, of all the lesson's questions. */
-  | { type: "completed"; lesson: string; score: { correct: number; of: number } }
-  /** The height in pixels that suits the frame's width. */
-  | { type: "height"; height: number }
-  /** What `setState` needs to continue here: at most 4,096 characters, safe in a URL. */
-  | { type: "state"; state: string }
-  /** A message was refused and has changed nothing, or the frame cannot start. */
-  | { type: "error"; message: string }
-);
+  (
+    | { type: "ready"; started: boolean }
+    /** A step of a lesson is shown. */
+    | { type: "step"; lesson: string; step: number; of: number; title: string }
+    /** The learner has answered a question for the first time. */
+    | { type: "answered"; lesson: string; step: number; correct: boolean }
+    /** The learner is at the end. The score counts first answers, of all the lesson's questions. */
+    | { type: "completed"; lesson: string; score: { correct: number; of: number } }
+    /** The height in pixels that suits the frame's width. */
+    | { type: "height"; height: number }
+    /** What `setState` needs to continue here: at most 4,096 characters, safe in a URL. */
+    | { type: "state"; state: string }
+    /** A message was refused and has changed nothing, or the frame cannot start. */
+    | { type: "error"; message: string }
+  );
 
 /** The events of the element. They bubble, and their `detail` is the message. */
 export type WindTunnelEventMap = {

@@ -38,8 +38,9 @@
   function themeAround(element) {
     const switched = lineage(element).find((one) => one.matches(`${SWITCHES.dark}, ${SWITCHES.light}`));
     if (switched) return switched.matches(SWITCHES.dark) ? "dark" : "light";
-    const declared = getComputedStyle(element).colorScheme.replace("normal", "")
-      || (document.querySelector("meta[name=color-scheme]")?.content ?? "");
+    const declared =
+      getComputedStyle(element).colorScheme.replace("normal", "") ||
+      (document.querySelector("meta[name=color-scheme]")?.content ?? "");
     const schemes = ["dark", "light"].filter((scheme) => declared.includes(scheme));
     if (schemes.length === 1) return schemes[0];
     return prefersDark.matches ? "dark" : "light";
@@ -130,12 +131,24 @@
       else if (this.#frame) this.#frame.title = this.#title();
     }
 
-    play() { this.#send({ type: "play" }); }
-    pause() { this.#send({ type: "pause" }); }
-    step(step) { this.#send({ type: "step", step }); }
-    open(what) { this.#send({ ...what, type: "open" }); }
-    setTheme(theme) { this.setAttribute("theme", theme); }
-    setState(state) { this.#send({ type: "setState", state }); }
+    play() {
+      this.#send({ type: "play" });
+    }
+    pause() {
+      this.#send({ type: "pause" });
+    }
+    step(step) {
+      this.#send({ type: "step", step });
+    }
+    open(what) {
+      this.#send({ ...what, type: "open" });
+    }
+    setTheme(theme) {
+      this.setAttribute("theme", theme);
+    }
+    setState(state) {
+      this.#send({ type: "setState", state });
+    }
 
     getState() {
       if (this.#connection && !this.#frame) return Promise.reject(new Error(this.shadowRoot.textContent));
@@ -158,8 +171,10 @@
       frame.src = this.#address();
       const check = () => {
         if (frame !== this.#frame || this.#isHeard) return;
-        this.#fail(`Windtunnel does not answer at ${frame.src.split("?")[0]}. Check the name in this `
-          + "element, and that this page's Content-Security-Policy allows that site in frame-src.");
+        this.#fail(
+          `Windtunnel does not answer at ${frame.src.split("?")[0]}. Check the name in this ` +
+            "element, and that this page's Content-Security-Policy allows that site in frame-src.",
+        );
       };
       frame.addEventListener("load", () => setTimeout(check, PATIENCE_MS));
       this.#setHeight(520);

@@ -27,7 +27,9 @@ for (const page of urls.filter((url) => url.endsWith(".html")).map((url) => join
 
 /** Returns a file as an entry of Workbox's precache manifest. */
 function entry(url) {
-  const hash = createHash("sha256").update(readFileSync(join(folder, url))).digest();
+  const hash = createHash("sha256")
+    .update(readFileSync(join(folder, url)))
+    .digest();
   const revision = HASHED.test(url) ? null : hash.toString("hex", 0, 8);
   return { url, revision, integrity: `sha256-${hash.toString("base64")}` };
 }

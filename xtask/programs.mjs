@@ -24,7 +24,10 @@ const digest = (bytes, encoding) => createHash("sha256").update(bytes).digest(en
 /** Returns the paths of a file, or of all files below a folder. */
 function filesAt(path) {
   if (fs.statSync(path).isFile()) return [path];
-  return fs.readdirSync(path).sort().flatMap((name) => filesAt(join(path, name)));
+  return fs
+    .readdirSync(path)
+    .sort()
+    .flatMap((name) => filesAt(join(path, name)));
 }
 
 /** Bundles a module of src/runtime, given as its source. Returns the bytes. */
@@ -74,7 +77,11 @@ function framePage() {
 function licenceOf(folder) {
   const { name, version, license, main } = JSON.parse(fs.readFileSync(join(folder, "package.json")));
   const read = (file) => fs.readFileSync(join(folder, file), "utf8").trim();
-  const texts = fs.readdirSync(folder).filter((file) => LEGAL.test(file)).sort().map(read);
+  const texts = fs
+    .readdirSync(folder)
+    .filter((file) => LEGAL.test(file))
+    .sort()
+    .map(read);
   const text = texts.join("\n\n") || read(main).match(/\/\*[^]*?Copyright[^]*?\*\//)?.[0];
   if (!text) throw new Error(`the package ${name} has no text of its licence`);
   return `===== ${name} ${version} (${license}) =====\n\n${text}\n`;
@@ -84,7 +91,10 @@ function licenceOf(folder) {
 async function makeFiles() {
   const files = new Map();
   const runtimes = {};
-  for (const [language, own] of [["javascript", []], ["python", await pythonFiles(CACHE)]]) {
+  for (const [language, own] of [
+    ["javascript", []],
+    ["python", await pythonFiles(CACHE)],
+  ]) {
     runtimes[language] = [];
     for (const [name, bytes] of [["worker.js", await workerScript(language)], ...own]) {
       files.set(`${language}/${name}`, bytes);

@@ -63,7 +63,13 @@ export async function pythonFiles(cacheDir) {
   const json = (value) => Buffer.from(JSON.stringify(value));
   const { info } = JSON.parse(fs.readFileSync(join(PYODIDE, "pyodide-lock.json"), "utf8"));
   const ours = join(RUNTIME, "windtunnel");
-  const modules = read(ours, fs.readdirSync(ours).filter((name) => name.endsWith(".py")).sort());
+  const modules = read(
+    ours,
+    fs
+      .readdirSync(ours)
+      .filter((name) => name.endsWith(".py"))
+      .sort(),
+  );
   return new Map([
     ...read(PYODIDE, AS_THEY_COME),
     // Without Pyodide's packages, none of which could be loaded.

@@ -82,8 +82,14 @@ const markedLines = StateField.define({
     const ranges = (value) => (marked) =>
       RangeSet.of(marked.map(({ from, kind }) => value(kind).range(from)));
     return [
-      EditorView.decorations.from(field, ranges((kind) => Decoration.line({ class: kind }))),
-      gutterLineClass.from(field, ranges((kind) => new LineClass(kind))),
+      EditorView.decorations.from(
+        field,
+        ranges((kind) => Decoration.line({ class: kind })),
+      ),
+      gutterLineClass.from(
+        field,
+        ranges((kind) => new LineClass(kind)),
+      ),
     ];
   },
 });
@@ -141,7 +147,10 @@ export function createEditor(host, label, hint, onChange, onRun) {
     EditorView.domEventHandlers({ drop: (event) => event.dataTransfer.files.length > 0 }),
     EditorView.updateListener.of(({ docChanged, state, transactions }) => {
       if (!docChanged || transactions.some((one) => one.isUserEvent("page"))) return;
-      onChange(state.doc.toString(), transactions.some((one) => one.isUserEvent("input.paste")));
+      onChange(
+        state.doc.toString(),
+        transactions.some((one) => one.isUserEvent("input.paste")),
+      );
     }),
   ];
   const stateOf = (doc, language) =>

@@ -47,11 +47,14 @@ test("errors from the cluster get a sentence about their cause, with both client
   const scene = new Scene("empty");
   t.after(() => scene.close());
   const program = await scene.start("javascript");
-  const { stdout: own } = await scene.run(program, `nc.subscribe("mute");
+  const { stdout: own } = await scene.run(
+    program,
+    `nc.subscribe("mute");
     const older = await require("nats").connect({ servers: nc.getServer() });
     const current = { nc, js, jsm };
     const version2 = { nc: older, js: older.jetstream(), jsm: await older.jetstreamManager() };
-    console.log(nc.info.server_name, older.info.server_name);`);
+    console.log(nc.info.server_name, older.info.server_name);`,
+  );
 
   async function fails(call, sentence) {
     for (const client of ["current", "version2"]) {

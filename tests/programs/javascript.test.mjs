@@ -31,8 +31,12 @@ async function startProgram(t, seed = 1) {
     now = end;
     const all = (kind) => acts.filter(({ act }) => act === kind);
     return {
-      output: all("output").map(({ text }) => text).join(""),
-      sent: all("bytes").map(({ bytes }) => atob(bytes)).join(""),
+      output: all("output")
+        .map(({ text }) => text)
+        .join(""),
+      sent: all("bytes")
+        .map(({ bytes }) => atob(bytes))
+        .join(""),
       opened: all("open").map(({ host, port }) => `${host}:${port}`),
       closed: all("close").length,
       done: all("done")[0],
@@ -64,7 +68,10 @@ test("random numbers and the inboxes of both clients follow from the seed", asyn
   const draw = async (seed) => (await (await startProgram(t, seed)).run(code)).output.split(" ");
   const [first, again, other] = [await draw(1), await draw(1), await draw(2)];
   assert.deepEqual(first, again);
-  assert.deepEqual(first.map((word, index) => word === other[index]), [false, false, false, false]);
+  assert.deepEqual(
+    first.map((word, index) => word === other[index]),
+    [false, false, false, false],
+  );
 });
 
 test("fragments share their variables, and may declare them again", async (t) => {

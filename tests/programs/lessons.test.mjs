@@ -28,7 +28,10 @@ const EXPECTED = {
     start: /holds 3 payments/,
     nothing: /took no order/,
     wrong: [
-      [(code) => code.replace(/( +await js\.publish.*\n)( +await task\.ack\(\)\n)/, "$2$1"), /Acknowledge last/],
+      [
+        (code) => code.replace(/( +await js\.publish.*\n)( +await task\.ack\(\)\n)/, "$2$1"),
+        /Acknowledge last/,
+      ],
       [(code) => withId(code, '"payment"'), /an ID of its own/],
       [(code) => `import time\n${withId(code, "str(time.time())")}`, /the same ID as the first/],
     ],

@@ -33,7 +33,9 @@ async function send(event) {
   now = end;
   const all = (kind) => acts.filter(({ act }) => act === kind);
   return {
-    output: all("output").map(({ text }) => text).join(""),
+    output: all("output")
+      .map(({ text }) => text)
+      .join(""),
     sent: all("bytes").map(({ bytes, source }) => [source?.line, atob(bytes)]),
     opened: all("open").map(({ host, port }) => `${host}:${port}`),
     closed: all("close").length,
@@ -173,12 +175,19 @@ test("time.sleep stops all tasks, and a program that polls lets time pass", asyn
 
 /** Programs that run until they are interrupted: the line at which each waits, and what it prints then. */
 const ENDLESS = {
-  "a top-level await": [3, "finally\nKeyboardInterrupt\n", `
+  "a top-level await": [
+    3,
+    "finally\nKeyboardInterrupt\n",
+    `
     try:
         await asyncio.Future()
     finally:
-        print("finally")`],
-  "asyncio.run": [4, "finally\ncaught\n", `
+        print("finally")`,
+  ],
+  "asyncio.run": [
+    4,
+    "finally\ncaught\n",
+    `
     async def main():
         try:
             while True: time.sleep(3)
@@ -188,8 +197,12 @@ const ENDLESS = {
     try:
         asyncio.run(main())
     except KeyboardInterrupt:
-        print("caught")`],
-  "run_forever with a handler": [9, "stopped\n", `
+        print("caught")`,
+  ],
+  "run_forever with a handler": [
+    9,
+    "stopped\n",
+    `
     async def shut_down():
         others = asyncio.all_tasks() - {asyncio.current_task()}
         for task in others:
@@ -199,22 +212,35 @@ const ENDLESS = {
     loop.add_signal_handler(signal.SIGINT, lambda: asyncio.create_task(shut_down()))
     loop.run_forever()
     loop.close()
-    print("stopped")`],
-  "a handler that exits": [5, "finally\n", `
+    print("stopped")`,
+  ],
+  "a handler that exits": [
+    5,
+    "finally\n",
+    `
     signal.signal(signal.SIGINT, lambda number, frame: sys.exit(0))
     async def main():
         try:
             await asyncio.Event().wait()
         finally:
             print("finally")
-    asyncio.run(main())`],
-  "time.sleep": [3, "caught\n", `
+    asyncio.run(main())`,
+  ],
+  "time.sleep": [
+    3,
+    "caught\n",
+    `
     try:
         while True: time.sleep(3)
     except KeyboardInterrupt:
-        print("caught")`],
-  input: [2, "KeyboardInterrupt\n", `
-    input("Press Enter")`],
+        print("caught")`,
+  ],
+  input: [
+    2,
+    "KeyboardInterrupt\n",
+    `
+    input("Press Enter")`,
+  ],
 };
 
 for (const [name, [line, printed, code]] of Object.entries(ENDLESS)) {

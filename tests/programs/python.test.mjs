@@ -57,7 +57,9 @@ const FORMS = [
   [example("mirror_as_printed"), /TypeError/, /another domain/, /^$/],
   [
     `${BUCKET}async for e in kv.watchall():\n  if e.operation == "PUT": print(e.key)\n  break`,
-    /TypeError/, /must be awaited.*yields None.*not "PUT"/, /^k\n$/,
+    /TypeError/,
+    /must be awaited.*yields None.*not "PUT"/,
+    /^k\n$/,
   ],
   ["print(type(await js.create_key_value('b')).__name__)", /AttributeError/, /bucket=/, /^KeyValue\n$/],
   [`${BUCKET}print('é', await kv.put('new', f"{1}"))`, /TypeError/, /must be encoded/, /^é \d\n$/],
@@ -66,7 +68,9 @@ const FORMS = [
     `other = await nats.connect(loop=loop, name="o")\nawait asyncio.sleep(0, loop=loop)\n${ECHO}` +
       "await nc.auto_unsubscribe(sid, 2)\nawait nc.publish_request('echo', 'back', b'1')\n" +
       "print((await nc.timed_request('echo', b'2', 1)).data)\nawait other.close()",
-    /TypeError/, /event loop.*own unsubscribe.*request\(\).*the reply/, /^b'2'\n$/,
+    /TypeError/,
+    /event loop.*own unsubscribe.*request\(\).*the reply/,
+    /^b'2'\n$/,
   ],
 ];
 

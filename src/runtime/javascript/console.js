@@ -6,9 +6,11 @@ import { format, inspect } from "node-inspect-extracted";
 export function installConsole(write) {
   const [starts, counts] = [new Map(), new Map()];
   let indent = "";
-  const printer = (stream) => (...values) => {
-    write(stream, `${indent}${format(...values).replaceAll("\n", `\n${indent}`)}\n`);
-  };
+  const printer =
+    (stream) =>
+    (...values) => {
+      write(stream, `${indent}${format(...values).replaceAll("\n", `\n${indent}`)}\n`);
+    };
   const [log, error] = [printer("stdout"), printer("stderr")];
 
   function timeLog(label = "default", ...values) {

@@ -8,7 +8,8 @@ import { bytesOf } from "./sockets.js";
 /** The size of the sample `model.pkl`: three chunks of an object store. */
 const SAMPLE_SIZE = 300_000;
 /** The sample `logo.png`, which the page's own code samples open: one pixel, as base64. */
-const LOGO = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
+const LOGO =
+  "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
 
 const basename = (path) => String(path).split("/").at(-1);
 

@@ -80,7 +80,8 @@ sections.key_value = async ({ kvm, manager }) => {
   await attempt("no such key", async () => entry(await kv.get("nothing")));
   await attempt("no such revision", async () => entry(await kv.get("a", { revision: 9 })));
   await attempt("revision of another key", async () => entry(await kv.get("a", { revision: 3 })));
-  for (const key of ["a key", "", ".a", "a.", "a*", "a>"]) await attempt(`key "${key}"`, () => kv.put(key, "x"));
+  for (const key of ["a key", "", ".a", "a.", "a*", "a>"])
+    await attempt(`key "${key}"`, () => kv.put(key, "x"));
   say((await all(await kv.keys())).sort(), await all(await kv.keys("b.*")));
   say((await all(await kv.history({ key: "a" }))).map(change));
   await kv.delete("a");
@@ -92,10 +93,16 @@ sections.key_value = async ({ kvm, manager }) => {
   say(await kv.create("a", "and again"), entry(await kv.get("a")));
   const { bucket, values, history, ttl, size, replicas, description } = await kv.status();
   say(bucket, values, history, ttl, size, replicas, description);
-  await attempt("other settings", async () => (await (await kvm.create("CONFIG", { history: 5 })).status()).history);
+  await attempt(
+    "other settings",
+    async () => (await (await kvm.create("CONFIG", { history: 5 })).status()).history,
+  );
   say(await kv.destroy());
   await attempt("gone", async () => (await (await kvm.open("CONFIG")).status()).values);
-  await attempt("too much history", async () => (await (await kvm.create("LONG", { history: 65 })).status()).history);
+  await attempt(
+    "too much history",
+    async () => (await (await kvm.create("LONG", { history: 65 })).status()).history,
+  );
   await attempt("bad bucket", () => kvm.create("a.b"));
 };
 

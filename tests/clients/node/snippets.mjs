@@ -22,7 +22,13 @@ for await (const line of createInterface({ input: process.stdin })) {
   const program = import(`${folder}p${number}.mjs?${run}`);
   let timer;
   const over = new Promise((done) => (timer = setTimeout(() => done("runs"), Number(limit))));
-  const ended = await Promise.race([program.then(() => "ok", (error) => String(error?.stack ?? error)), over]);
+  const ended = await Promise.race([
+    program.then(
+      () => "ok",
+      (error) => String(error?.stack ?? error),
+    ),
+    over,
+  ]);
   clearTimeout(timer);
   console.log("@ " + ended.replaceAll("\n", " "));
 }
