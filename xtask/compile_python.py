@@ -9,8 +9,20 @@ import sys
 import zipfile
 
 # Large parts of the standard library that need a terminal, a network or processes, or that nothing uses.
-LEFT_OUT = ("_pyrepl/", "_pydatetime.", "doctest.", "ftplib.", "imaplib.", "mailbox.", "pdb.", "poplib.",
-            "pydoc.", "smtplib.", "wsgiref/", "xmlrpc/")
+LEFT_OUT = (
+    "_pyrepl/",
+    "_pydatetime.",
+    "doctest.",
+    "ftplib.",
+    "imaplib.",
+    "mailbox.",
+    "pdb.",
+    "poplib.",
+    "pydoc.",
+    "smtplib.",
+    "wsgiref/",
+    "xmlrpc/",
+)
 # The header of a .pyc file that is never compared with its source (PEP 552).
 HEADER = importlib.util.MAGIC_NUMBER + (1).to_bytes(4, "little") + bytes(8)
 

@@ -1,4 +1,5 @@
 """Makes the stream ORDERS and backs it up: make.py URL NAME writes NAME.s2 and NAME.json."""
+
 import asyncio
 import json
 import sys
@@ -13,9 +14,17 @@ async def main(url, name):
     async def api(endpoint, body):
         return json.loads((await nc.request("$JS.API." + endpoint, json.dumps(body).encode())).data)
 
-    await api("STREAM.CREATE.ORDERS", {
-        "name": "ORDERS", "subjects": ["orders.>"], "description": "all orders", "allow_msg_ttl": True,
-        "allow_direct": True, "metadata": {"who": "test"}})
+    await api(
+        "STREAM.CREATE.ORDERS",
+        {
+            "name": "ORDERS",
+            "subjects": ["orders.>"],
+            "description": "all orders",
+            "allow_msg_ttl": True,
+            "allow_direct": True,
+            "metadata": {"who": "test"},
+        },
+    )
     for i in range(1, 21):
         headers = {"X-N": str(i)} if i % 3 == 0 else None
         headers = {7: {"Nats-TTL": "2h"}, 8: {"Nats-Msg-Id": "eight"}}.get(i, headers)
@@ -57,5 +66,6 @@ async def main(url, name):
         json.dump({"config": answer["config"], "state": answer["state"]}, file, indent=2)
         file.write("\n")
     await nc.close()
+
 
 asyncio.run(main(*sys.argv[1:]))

@@ -1,4 +1,5 @@
 """Tests that two servers never get the same port, although neither listens when its port is chosen."""
+
 import os
 import socket
 import subprocess
@@ -17,7 +18,9 @@ class Ports(unittest.TestCase):
 
     def test_another_process_cannot_reserve_a_chosen_port(self):
         code = "from goldenlib import ports; print(ports.reserve(%d))" % ports.free_port()
-        self.assertEqual(subprocess.check_output([sys.executable, "-c", code], cwd=HERE, text=True).strip(), "False")
+        self.assertEqual(
+            subprocess.check_output([sys.executable, "-c", code], cwd=HERE, text=True).strip(), "False"
+        )
 
     def test_a_server_can_listen_on_a_chosen_port(self):
         socket.create_server((ports.HOST, ports.free_port())).close()

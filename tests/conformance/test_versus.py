@@ -1,4 +1,5 @@
 """Tests the verdict of versus.py, with a scripted player and clock in place of the servers, and what its histories contain."""
+
 import contextlib
 import io
 import os
@@ -29,9 +30,11 @@ def exit_code(results, *args, seconds_each=0):
             raise result
         return result
 
-    with (mock.patch.object(versus, "play", play),
-          mock.patch.object(versus, "time", mock.Mock(monotonic=lambda: now[0])),
-          contextlib.redirect_stdout(io.StringIO())):
+    with (
+        mock.patch.object(versus, "play", play),
+        mock.patch.object(versus, "time", mock.Mock(monotonic=lambda: now[0])),
+        contextlib.redirect_stdout(io.StringIO()),
+    ):
         return versus.main(["--replay=none", "--jobs=1", "--minutes=1", "--no-shrink", *args])
 
 
@@ -51,7 +54,12 @@ class Verdict(unittest.TestCase):
         self.assertEqual(exit_code(results, "--seeds=2", "--at-least=1"), 0)
 
     def test_a_difference_counts_only_if_it_repeats_and_no_recording_gets_further(self):
-        for steps, code in (((1, 5, 5), 1), ((1, 2, 5, 3, 5), 1), ((1, 2, 3, 4, 5, 6), 0), ((1, 1, 5, 1, 1, 1), 0)):
+        for steps, code in (
+            ((1, 5, 5), 1),
+            ((1, 2, 5, 3, 5), 1),
+            ((1, 2, 3, 4, 5, 6), 0),
+            ((1, 1, 5, 1, 1, 1), 0),
+        ):
             self.assertEqual(exit_code(map(at_step, steps), "--seeds=1"), code, steps)
 
     def test_too_few_histories_fail(self):
@@ -67,14 +75,22 @@ def read(*path):
 
 class Histories(unittest.TestCase):
     def test_every_field_that_the_engine_knows_is_drawn(self):
-        for table, file, struct in ((fields.STREAM, "config.rs", "StreamConfig"), (fields.ORIGIN, "source.rs", "StreamSource"),
-                                    (fields.CONSUMER, "consumer_config.rs", "ConsumerConfig")):
+        for table, file, struct in (
+            (fields.STREAM, "config.rs", "StreamConfig"),
+            (fields.ORIGIN, "source.rs", "StreamSource"),
+            (fields.CONSUMER, "consumer_config.rs", "ConsumerConfig"),
+        ):
             body = re.search(r"pub struct %s \{(.*?)\n\}" % struct, read("nats", "api", file), re.S).group(1)
             self.assertEqual(set(re.findall(r"pub (\w+):", body)), set(table) - {"pedantic"})
 
     def test_every_header_that_the_engine_knows_is_drawn(self):
-        code = "".join(read(folder, file).partition("#[cfg(test)]")[0] for layer in ("nats", "jetstream", "server")
-                       for folder, _, files in os.walk(os.path.join(SRC, layer)) for file in files if "tests" not in file)
+        code = "".join(
+            read(folder, file).partition("#[cfg(test)]")[0]
+            for layer in ("nats", "jetstream", "server")
+            for folder, _, files in os.walk(os.path.join(SRC, layer))
+            for file in files
+            if "tests" not in file
+        )
         known = set(re.findall(r'"(Nats-[\w-]*\w)"', code))
         self.assertIn("Nats-Msg-Id", known)
         self.assertEqual(known - set(fields.HEADERS), set())
@@ -88,13 +104,29 @@ class Histories(unittest.TestCase):
         self.fail("no history has %s" % (patterns,))
 
     def test_the_dead_leader_of_two_replicas_is_removed(self):
-        self.happens("operations", "'lead', .'S', 'us-east-1'", "'num_replicas': 2", "kill_server", "PEER.REMOVE", "'req'")
+        self.happens(
+            "operations",
+            "'lead', .'S', 'us-east-1'",
+            "'num_replicas': 2",
+            "kill_server",
+            "PEER.REMOVE",
+            "'req'",
+        )
 
     def test_the_worker_of_a_copied_queue_is_deleted(self):
-        self.happens("operations", "workqueue", "'consumer', .'S', 'C'", "STREAM.CREATE.M", "'req', .'s.a'", "CONSUMER.DELETE.S.C")
+        self.happens(
+            "operations",
+            "workqueue",
+            "'consumer', .'S', 'C'",
+            "STREAM.CREATE.M",
+            "'req', .'s.a'",
+            "CONSUMER.DELETE.S.C",
+        )
 
     def test_a_mirror_that_answers_direct_gets_is_promoted(self):
-        self.happens("operations", "'allow_direct': True", "STREAM.CREATE.M.*'mirror':", "'change'.*'mirror': None")
+        self.happens(
+            "operations", "'allow_direct': True", "STREAM.CREATE.M.*'mirror':", "'change'.*'mirror': None"
+        )
 
     def test_a_missing_stream_is_updated_to_two_replicas(self):
         self.happens("settings", "'change', .'X'.*'num_replicas': 2")

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Plays random histories on the real nats-server and on the engine, and tells where they differ. See README.md."""
+
 import argparse
 import concurrent.futures
 import copy
@@ -18,7 +19,13 @@ from goldenlib.play import Clusters, Unplayable, play, source  # noqa: E402
 from goldenlib.recorder import dumps  # noqa: E402
 from goldenlib.settings import Settings  # noqa: E402
 
-KINDS = {"everyday": History, "settings": Settings, "operations": Operations, "domains": Domains, "gateways": Gateways}
+KINDS = {
+    "everyday": History,
+    "settings": Settings,
+    "operations": Operations,
+    "domains": Domains,
+    "gateways": Gateways,
+}
 
 # How long a difference may be looked into, in seconds.
 SHRINKING = 240
@@ -37,7 +44,7 @@ def fewest(items, fails):
     while size:
         at = len(items) - size
         while at > -size:
-            fewer = items[:max(at, 0)] + items[at + size:]
+            fewer = items[: max(at, 0)] + items[at + size :]
             if len(fewer) < len(items) and fails(fewer):
                 items = fewer
             at -= size
@@ -49,7 +56,9 @@ def plainest(moves, fails):
     """Leaves out named arguments, and fields of requests, as long as it still fails."""
     for m, move in enumerate(moves):
         for c, (_, args, named) in enumerate(move):
-            fields = [("named", k) for k in named] + [(n, k) for n, a in enumerate(args) if isinstance(a, dict) for k in a]
+            fields = [("named", k) for k in named] + [
+                (n, k) for n, a in enumerate(args) if isinstance(a, dict) for k in a
+            ]
             for where, key in fields:
                 plainer = copy.deepcopy(moves)
                 _, args, named = plainer[m][c]
@@ -69,8 +78,10 @@ class Versus:
         self.known = known()
         self.end = time.monotonic() + options.minutes * 60
         self.lock = threading.Lock()
-        self.seen = {}   # kind of a difference -> the seed that showed it first
-        self.count = dict.fromkeys(("same", "same later", "known", "unsteady", "differs", "not played", "no time"), 0)
+        self.seen = {}  # kind of a difference -> the seed that showed it first
+        self.count = dict.fromkeys(
+            ("same", "same later", "known", "unsteady", "differs", "not played", "no time"), 0
+        )
 
     def play(self, moves, topo):
         return play(moves, topo, self.clusters, self.options.replay)
@@ -103,7 +114,9 @@ class Versus:
         return "unsteady", latest
 
     def reason(self, difference):
-        return next((k for k in self.known if "seen" in k and re.search(k["seen"], difference.text, re.S)), None)
+        return next(
+            (k for k in self.known if "seen" in k and re.search(k["seen"], difference.text, re.S)), None
+        )
 
     def one(self, seed):
         if time.monotonic() > self.end:
@@ -129,7 +142,10 @@ class Versus:
         if not self.options.shrink:
             return "differs", difference.text
         difference, moves = self.shrink(history, difference)
-        return "differs", "%s\n\n%s\n" % (difference.text, source(history.name, history.topo, moves, difference))
+        return "differs", "%s\n\n%s\n" % (
+            difference.text,
+            source(history.name, history.topo, moves, difference),
+        )
 
     def shrink(self, history, difference):
         end = time.monotonic() + SHRINKING
@@ -146,6 +162,7 @@ class Versus:
                 return False
             last[0] = found
             return True
+
         moves = fewest(history.moves, fails)
         moves = fewest([[call] for move in moves for call in move], fails)
         moves = plainest(moves, fails)
@@ -163,8 +180,14 @@ class Versus:
                     print("seed %d: %s%s" % (seed, what, ": " + text if text else ""), flush=True)
         self.clusters.stop()
         played = sum(self.count.values()) - self.count["no time"] - self.count["not played"]
-        print("%d histories in %.0f s: %s" % (played, time.monotonic() - start, ", ".join(
-            "%d %s" % (n, what) for what, n in self.count.items() if n)))
+        print(
+            "%d histories in %.0f s: %s"
+            % (
+                played,
+                time.monotonic() - start,
+                ", ".join("%d %s" % (n, what) for what, n in self.count.items() if n),
+            )
+        )
         required = max(1, o.seeds if o.at_least is None else o.at_least)
         if played < required:
             print("too few histories were played: %d are required (--at-least)" % required)
@@ -177,11 +200,19 @@ def main(args=None):
     ap.add_argument("--replay", required=True, help="the program of src/bin/replay.rs")
     ap.add_argument("--seeds", type=int, default=20)
     ap.add_argument("--first", type=int, default=0, help="the first seed")
-    ap.add_argument("--kinds", nargs="+", choices=KINDS, default=list(KINDS), help="of histories; seeds take turns")
-    ap.add_argument("--keep", metavar="FOLDER", help="for the recordings that differ, to replay them after a change")
+    ap.add_argument(
+        "--kinds", nargs="+", choices=KINDS, default=list(KINDS), help="of histories; seeds take turns"
+    )
+    ap.add_argument(
+        "--keep", metavar="FOLDER", help="for the recordings that differ, to replay them after a change"
+    )
     ap.add_argument("--minutes", type=float, default=60, help="no history is begun later")
-    ap.add_argument("--at-least", type=int, metavar="N", help="fail if fewer histories were played; by default, all")
-    ap.add_argument("--attempts", type=int, default=3, help="how often the real server plays a history that differs")
+    ap.add_argument(
+        "--at-least", type=int, metavar="N", help="fail if fewer histories were played; by default, all"
+    )
+    ap.add_argument(
+        "--attempts", type=int, default=3, help="how often the real server plays a history that differs"
+    )
     ap.add_argument("--jobs", type=int, default=3)
     ap.add_argument("--no-shrink", dest="shrink", action="store_false", help="print no source of a case")
     return Versus(ap.parse_args(args)).run()

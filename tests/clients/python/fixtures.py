@@ -2,6 +2,7 @@
 
 snippets.py uses it with the real server, and tests/programs/samples.mjs in Pyodide, with the engine.
 """
+
 import asyncio
 import base64
 import json
@@ -168,7 +169,9 @@ async def stored(nc, stream):
 
 def entry(subject, data, headers):
     """A message without what the clients expected of the stream."""
-    headers = [[k, seconds(v) if k == "Nats-TTL" else v] for k, v in headers if not k.startswith("Nats-Expected-")]
+    headers = [
+        [k, seconds(v) if k == "Nats-TTL" else v] for k, v in headers if not k.startswith("Nats-Expected-")
+    ]
     return subject, data, sorted(headers)
 
 
@@ -193,20 +196,43 @@ async def look(nc, snippet, wanted, before, language):
     if kind in ("Bucket", "Store"):
         name = "KV_" + names["bucket"] if kind == "Bucket" else "OBJ_" + names["store"]
         real = (await api(nc, "STREAM.INFO." + name))["config"]
-        keys = ["name", "subjects", "max_msgs_per_subject", "max_age", "max_bytes", "discard", "storage", "num_replicas",
-                "allow_direct", "allow_rollup_hdrs", "subject_delete_marker_ttl", "mirror"]
+        keys = [
+            "name",
+            "subjects",
+            "max_msgs_per_subject",
+            "max_age",
+            "max_bytes",
+            "discard",
+            "storage",
+            "num_replicas",
+            "allow_direct",
+            "allow_rollup_hdrs",
+            "subject_delete_marker_ttl",
+            "mirror",
+        ]
         keys += ["deny_delete", "max_msg_size"] if kind == "Bucket" else []
-        same(streams[name]["config"], real, [key for key in keys if language == "python" or key not in OF_PYTHON])
+        same(
+            streams[name]["config"],
+            real,
+            [key for key in keys if language == "python" or key not in OF_PYTHON],
+        )
     elif kind == "Call":
         names = (await api(nc, "STREAM.NAMES"))["streams"] or []
         if sorted(names) != sorted(streams):
             raise AssertionError("the streams are %r, the lesson has %r" % (names, list(streams)))
         for name, stream in streams.items():
             real = (await api(nc, "STREAM.INFO." + name))["config"]
-            same(stream["config"], real, ["subjects", "max_msgs", "max_age", "max_msgs_per_subject", "num_replicas"])
+            same(
+                stream["config"],
+                real,
+                ["subjects", "max_msgs", "max_age", "max_msgs_per_subject", "num_replicas"],
+            )
             # A watch leaves a consumer of its own behind.
-            consumers = [consumer["name"] for consumer in (await api(nc, "CONSUMER.LIST." + name))["consumers"] or []
-                         if consumer["config"].get("durable_name")]
+            consumers = [
+                consumer["name"]
+                for consumer in (await api(nc, "CONSUMER.LIST." + name))["consumers"] or []
+                if consumer["config"].get("durable_name")
+            ]
             own = [consumer for consumer in stream["consumers"] if consumer.get("durable_name")]
             if sorted(consumers) != sorted(consumer["name"] for consumer in own):
                 raise AssertionError("the consumers of %s are %r" % (name, consumers))
@@ -226,15 +252,20 @@ async def look(nc, snippet, wanted, before, language):
             raise AssertionError("it stores %d messages in the bucket" % after)
         if after:
             subject, data, headers = (await stored(nc, "KV_" + names["bucket"]))[-1]
-            marks = {"Delete": [["KV-Operation", "DEL"]],
-                     "Purge": [["KV-Operation", "PURGE"], ["Nats-Rollup", "sub"]]}.get(names["call"], [])
+            marks = {
+                "Delete": [["KV-Operation", "DEL"]],
+                "Purge": [["KV-Operation", "PURGE"], ["Nats-Rollup", "sub"]],
+            }.get(names["call"], [])
             values = [m[1] for m in entries(streams["KV_" + names["bucket"]]) if m[0] == subject and not m[2]]
             if headers != marks or data != ("" if marks else values[-1]):
                 raise AssertionError("it stores %r with %r" % (data, headers))
     elif kind == "Object":
         store = await nc.jetstream().object_store(names["store"])
         if names["call"] == "Put":
-            real, (meta, _) = await store.get_info(names["name"]), objects(streams["OBJ_" + names["store"]])[names["name"]]
+            real, (meta, _) = (
+                await store.get_info(names["name"]),
+                objects(streams["OBJ_" + names["store"]])[names["name"]],
+            )
             if (real.size, real.chunks, real.digest) != (meta["size"], meta["chunks"], meta["digest"]):
                 raise AssertionError("it puts %r, the lesson has %r" % (real, meta))
             # Not through nats-py, which does not know all fields.

@@ -6,6 +6,7 @@ Each writes what the other reads: values, histories, markers, watches; objects, 
 lines ('app> nats kv …', see 'bridge type'): it speaks as nats-py; 'cli' speaks as Go's client, of which the CLI is
 made. Everything is checked here; the first thing that is wrong ends the programme.
 """
+
 import asyncio
 import base64
 import hashlib
@@ -32,14 +33,17 @@ class Bridge:
         with open(self.topology, "w") as f:
             json.dump({"clusters": [{"name": "c1", "servers": servers}]}, f)
         self.url = "nats://127.0.0.1:%d" % servers[0]["port"]
-        self.process = subprocess.Popen([program, "--topology", self.topology], stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen(
+            [program, "--topology", self.topology], stdout=subprocess.PIPE, text=True
+        )
         for line in self.process.stdout:
             if line.strip() == "READY":
                 break
 
     async def types(self, line):
         child = await asyncio.create_subprocess_exec(
-            self.program, "type", self.topology, line, stdout=asyncio.subprocess.PIPE)
+            self.program, "type", self.topology, line, stdout=asyncio.subprocess.PIPE
+        )
         out, _ = await child.communicate()
         assert child.returncode == 0, line
         return out.decode().rstrip("\n")
@@ -78,13 +82,30 @@ async def engine_writes(bridge, js, who, bucket):
     equal("nats-py binds it", (status.history, status.stream_info.config.num_replicas), (5, 3))
     live = await kv.watchall()
     equal("nothing is in it", await snapshot(live), [])
-    for line in ("put %s db.host localhost", "create %s db.port 5432", "update %s db.host db1 1", "del %s db.port -f",
-                 "put %s mail 'a b'", "purge %s mail -f", "create %s mail again"):
+    for line in (
+        "put %s db.host localhost",
+        "create %s db.port 5432",
+        "update %s db.host db1 1",
+        "del %s db.port -f",
+        "put %s mail 'a b'",
+        "purge %s mail -f",
+        "create %s mail again",
+    ):
         await bridge.types("%s nats kv %s" % (who, line % bucket))
     found = [entry(await asyncio.wait_for(live.__anext__(), 5)) for _ in range(7)]
-    equal("nats-py's watch sees all of it", found, [
-        ("db.host", "localhost", 1, None), ("db.port", "5432", 2, None), ("db.host", "db1", 3, None),
-        ("db.port", "", 4, "DEL"), ("mail", "a b", 5, None), ("mail", "", 6, "PURGE"), ("mail", "again", 7, None)])
+    equal(
+        "nats-py's watch sees all of it",
+        found,
+        [
+            ("db.host", "localhost", 1, None),
+            ("db.port", "5432", 2, None),
+            ("db.host", "db1", 3, None),
+            ("db.port", "", 4, "DEL"),
+            ("mail", "a b", 5, None),
+            ("mail", "", 6, "PURGE"),
+            ("mail", "again", 7, None),
+        ],
+    )
     await live.stop()
     got = await kv.get("db.host")
     equal("nats-py gets a value", (got.value, got.revision), (b"db1", 3))
@@ -95,10 +116,16 @@ async def engine_writes(bridge, js, who, bucket):
         sys.exit("a deleted key has a value")
     except KeyNotFoundError:
         equal("nats-py finds no deleted key", True, True)
-    equal("nats-py reads a history", [entry(e) for e in await kv.history("db.port")],
-          [("db.port", "5432", 2, None), ("db.port", "", 4, "DEL")])
-    equal("nats-py reads a purged one", [entry(e) for e in await kv.history("mail")],
-          [("mail", "", 6, "PURGE"), ("mail", "again", 7, None)])
+    equal(
+        "nats-py reads a history",
+        [entry(e) for e in await kv.history("db.port")],
+        [("db.port", "5432", 2, None), ("db.port", "", 4, "DEL")],
+    )
+    equal(
+        "nats-py reads a purged one",
+        [entry(e) for e in await kv.history("mail")],
+        [("mail", "", 6, "PURGE"), ("mail", "again", 7, None)],
+    )
     equal("nats-py lists the keys", await kv.keys(), ["db.host", "mail"])
     try:
         await kv.update("db.host", b"late", last=1)
@@ -123,20 +150,41 @@ async def python_writes(bridge, js, who, bucket):
     await kv.put("mail", b"m1")
     await kv.purge("mail")
     lines = [line.split("] ", 1)[-1] for line in (await watching).split("\n")]
-    equal("its watch sees all of it", lines, [what % bucket for what in (
-        "PUT %s > db.host: localhost", "PUT %s > db.port: 5432", "PUT %s > db.host: db1", "DELETE %s > db.port",
-        "PUT %s > mail: m1", "PURGE %s > mail")])
+    equal(
+        "its watch sees all of it",
+        lines,
+        [
+            what % bucket
+            for what in (
+                "PUT %s > db.host: localhost",
+                "PUT %s > db.port: 5432",
+                "PUT %s > db.host: db1",
+                "DELETE %s > db.port",
+                "PUT %s > mail: m1",
+                "PURGE %s > mail",
+            )
+        ],
+    )
 
     async def says(line):
         return await bridge.types("%s nats kv %s" % (who, line))
 
     equal("it gets a value", await says("get %s db.host --raw" % bucket), "db1")
     equal("it gets an old one", await says("get %s db.host --revision 1 --raw" % bucket), "localhost")
-    equal("it finds no deleted key", await says("get %s db.port" % bucket), "nats: error: nats: key not found")
+    equal(
+        "it finds no deleted key", await says("get %s db.port" % bucket), "nats: error: nats: key not found"
+    )
     equal("it lists the keys", await says("ls %s" % bucket), "db.host")
-    history = [line.split("│")[1:4] for line in (await says("history %s db.port" % bucket)).split("\n") if "db.port │" in line]
-    equal("it reads a history", [[cell.strip() for cell in row] for row in history],
-          [["db.port", "2", "PUT"], ["db.port", "4", "DELETE"]])
+    history = [
+        line.split("│")[1:4]
+        for line in (await says("history %s db.port" % bucket)).split("\n")
+        if "db.port │" in line
+    ]
+    equal(
+        "it reads a history",
+        [[cell.strip() for cell in row] for row in history],
+        [["db.port", "2", "PUT"], ["db.port", "4", "DELETE"]],
+    )
     equal("it creates over nats-py's marker", await says("create %s db.port 6543" % bucket), "6543")
     got = await kv.get("db.port")
     equal("nats-py reads that", (got.value, got.revision), (b"6543", 7))
@@ -158,16 +206,28 @@ async def engine_puts(bridge, js, who, bucket):
     store = await js.object_store(bucket)
     live = await store.watch()
     equal("nothing is in it", await asyncio.wait_for(live.updates(), 5), None)
-    await bridge.types("%s nats object put %s hello.txt --text hello --description 'A greeting' -H 'A: b'" % (who, bucket))
+    await bridge.types(
+        "%s nats object put %s hello.txt --text hello --description 'A greeting' -H 'A: b'" % (who, bucket)
+    )
     got = await store.get("hello.txt")
-    equal("nats-py gets a text", (got.data, got.info.description, got.info.headers), (b"hello", "A greeting", {"A": ["b"]}))
+    equal(
+        "nats-py gets a text",
+        (got.data, got.info.description, got.info.headers),
+        (b"hello", "A greeting", {"A": ["b"]}),
+    )
     equal("its digest", got.info.digest, digest_of(b"hello")[0])
     said = await bridge.types("%s nats object put %s blob.bin --size 300000" % (who, bucket))
     got = await store.get("blob.bin")
     equal("nats-py gets three chunks", (len(got.data), got.info.chunks, got.info.size), (300000, 3, 300000))
     stored, printed = digest_of(got.data)
-    equal("their digest is the one of the meta, and the one printed", (got.info.digest, printed in said), (stored, True))
-    await bridge.types("%s nats object put %s blob.bin --size 1000 --seed 9 --chunk-size 300 -f" % (who, bucket))
+    equal(
+        "their digest is the one of the meta, and the one printed",
+        (got.info.digest, printed in said),
+        (stored, True),
+    )
+    await bridge.types(
+        "%s nats object put %s blob.bin --size 1000 --seed 9 --chunk-size 300 -f" % (who, bucket)
+    )
     got = await store.get("blob.bin")
     equal("nats-py gets what replaced it", (len(got.data), got.info.chunks), (1000, 4))
     await bridge.types("%s nats object rm %s hello.txt -f" % (who, bucket))
@@ -179,8 +239,16 @@ async def engine_puts(bridge, js, who, bucket):
     listed = [(info.name, info.deleted) for info in await store.list()]
     equal("nats-py lists them", listed, [("blob.bin", False), ("hello.txt", True)])
     seen = [await asyncio.wait_for(live.updates(), 5) for _ in range(4)]
-    equal("nats-py's watch sees all of it", [(info.name, info.size, info.deleted) for info in seen], [
-        ("hello.txt", 5, False), ("blob.bin", 300000, False), ("blob.bin", 1000, False), ("hello.txt", 0, True)])
+    equal(
+        "nats-py's watch sees all of it",
+        [(info.name, info.size, info.deleted) for info in seen],
+        [
+            ("hello.txt", 5, False),
+            ("blob.bin", 300000, False),
+            ("blob.bin", 1000, False),
+            ("hello.txt", 0, True),
+        ],
+    )
     equal("with the digests", [info.digest for info in seen[:2]], [digest_of(b"hello")[0], stored])
     await live.stop()
     state = (await js.stream_info("OBJ_" + bucket)).state
@@ -206,20 +274,34 @@ async def python_puts(bridge, js, who, bucket):
     await store.delete("small")
     data = bytes(n * 7 % 251 for n in range(300000))
     await store.put("blob.bin", data, meta=ObjectMeta(description="Bytes", headers={"A": ["b"]}))
-    equal("it gets three chunks", (await says("get %s blob.bin" % bucket)).startswith("Wrote: 293 KiB to blob.bin in "), True)
+    equal(
+        "it gets three chunks",
+        (await says("get %s blob.bin" % bucket)).startswith("Wrote: 293 KiB to blob.bin in "),
+        True,
+    )
     said = await says("info %s blob.bin" % bucket)
     told = [what in said for what in ("Description: Bytes", "Chunks: 3", digest_of(data)[1], "Headers: A: b")]
     equal("it reads the meta, digest included", told, [True] * 4)
     equal("it lists it", (await says("ls %s -n" % bucket)).split("\n")[-1], "blob.bin")
     chunk = (await js.get_last_msg("OBJ_" + bucket, "$O.%s.C.>" % bucket)).seq
     await js.delete_msg("OBJ_" + bucket, chunk)
-    equal("it finds that a chunk is missing", "digests do not match" in await says("get %s blob.bin" % bucket), True)
+    equal(
+        "it finds that a chunk is missing",
+        "digests do not match" in await says("get %s blob.bin" % bucket),
+        True,
+    )
     await store.put("blob.bin", b"")
-    equal("it gets an empty object", (await says("get %s blob.bin" % bucket)).startswith("Wrote: 0 B to"), True)
+    equal(
+        "it gets an empty object", (await says("get %s blob.bin" % bucket)).startswith("Wrote: 0 B to"), True
+    )
     await store.delete("blob.bin")
-    equal("it gets no deleted object", (await says("get %s blob.bin" % bucket)).split("\n")[0],
-          "nats: error: nats: object not found" if who == "app>"
-          else "nats: error: nats: object-store meta information invalid")
+    equal(
+        "it gets no deleted object",
+        (await says("get %s blob.bin" % bucket)).split("\n")[0],
+        "nats: error: nats: object not found"
+        if who == "app>"
+        else "nats: error: nats: object-store meta information invalid",
+    )
 
 
 async def main(program):

@@ -3,6 +3,7 @@
 A form works if it raises nothing, and its value, if it has one, is not empty. The first form of a note must fail
 as `FAILS` says; the second must work.
 """
+
 import ast
 import asyncio
 import warnings
@@ -23,17 +24,16 @@ FAILS = {
     'await kv.update("db.port", b"5433", last=1)  # its first value': errors.KeyWrongLastSequenceError,
     'await kv.delete("db.host")  # with its old values': 'len(await kv.history("db.host")) == 1',
     'async for entry in kv.history("db.host"): pass': TypeError,
-    'async for entry in kv.watchall(): break': TypeError,
-    'async for entry in watcher: print(entry.key)': AttributeError,
+    "async for entry in kv.watchall(): break": TypeError,
+    "async for entry in watcher: print(entry.key)": AttributeError,
     'entry.operation == "PUT"': None,
     'await kv.keys(filters=["db.*"])': errors.NoKeysError,
     'js.create_object_store("assets").put': AttributeError,
     'await obj.put("logo.png", "logo.png")': '(await obj.get_info("logo.png")).size == 300',
-    'await obj.put("logo.png", file, meta=ObjectMeta(headers={"Type": "png"}))':
-        'type((await obj.get_info("logo.png")).headers["Type"]) is list',
+    'await obj.put("logo.png", file, meta=ObjectMeta(headers={"Type": "png"}))': 'type((await obj.get_info("logo.png")).headers["Type"]) is list',
     'obj.get("logo.png").data': AttributeError,
     'await obj.info("logo.png")': AttributeError,
-    'async for info in obj.list(): pass': TypeError,
+    "async for info in obj.list(): pass": TypeError,
     'await js.subscribe("tasks.>", queue="workers", durable="task-processor")': errors.Error,
     'StreamSource(name="ORDERS", domain="us-east")': TypeError,
 }
@@ -69,9 +69,18 @@ async def things(home, leaf, text):
         await obj.put("logo.png", file)
     watcher = await kv.watch("db.port")
     entry = await watcher.updates(timeout=5)
-    scope = {"js": js, "kv": kv, "obj": obj, "entry": entry, "watcher": await kv.watchall(),
-             "KeyNotFoundError": errors.KeyNotFoundError, "StreamSource": StreamSource, "ExternalStream": ExternalStream,
-             "ObjectMeta": ObjectMeta, "file": open("logo.png", "rb")}
+    scope = {
+        "js": js,
+        "kv": kv,
+        "obj": obj,
+        "entry": entry,
+        "watcher": await kv.watchall(),
+        "KeyNotFoundError": errors.KeyNotFoundError,
+        "StreamSource": StreamSource,
+        "ExternalStream": ExternalStream,
+        "ObjectMeta": ObjectMeta,
+        "file": open("logo.png", "rb"),
+    }
     if "us-east" in text:
         # From another region.
         scope["js"] = leaf.jetstream(timeout=10)

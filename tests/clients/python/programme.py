@@ -5,6 +5,7 @@
 It prints what came of everything, without times, names and ids that servers make up, so that what it prints
 over the bridge must be what it prints over the real nats-server. Every section cleans up behind itself.
 """
+
 import asyncio
 import json
 import os
@@ -56,20 +57,38 @@ def place(m):
     """Where in its stream and consumer a message is."""
     d = m.metadata
     return "%s/%s stream %d consumer %d delivered %d pending %d" % (
-        d.stream, d.consumer, d.sequence.stream, d.sequence.consumer, d.num_delivered, d.num_pending)
+        d.stream,
+        d.consumer,
+        d.sequence.stream,
+        d.sequence.consumer,
+        d.num_delivered,
+        d.num_pending,
+    )
 
 
 def numbers(info):
     """The numbers of a consumer."""
     return "delivered %d/%d floor %d/%d ack_pending %d redelivered %s waiting %d pending %d" % (
-        info.delivered.consumer_seq, info.delivered.stream_seq, info.ack_floor.consumer_seq,
-        info.ack_floor.stream_seq, info.num_ack_pending, info.num_redelivered, info.num_waiting, info.num_pending)
+        info.delivered.consumer_seq,
+        info.delivered.stream_seq,
+        info.ack_floor.consumer_seq,
+        info.ack_floor.stream_seq,
+        info.num_ack_pending,
+        info.num_redelivered,
+        info.num_waiting,
+        info.num_pending,
+    )
 
 
 def state(info):
     s = info.state
     return "messages %d bytes %d first %d last %d consumers %d" % (
-        s.messages, s.bytes, s.first_seq, s.last_seq, s.consumer_count)
+        s.messages,
+        s.bytes,
+        s.first_seq,
+        s.last_seq,
+        s.consumer_count,
+    )
 
 
 async def until(what, ready, limit=5.0):
@@ -94,8 +113,10 @@ async def all_of(sub, n):
 
 async def acked(sub, pending=0):
     """Acknowledgements are taken in when the server has time for it."""
+
     async def ready():
         return (await sub.consumer_info()).num_ack_pending == pending
+
     await until("%d pending" % pending, ready)
 
 
@@ -147,6 +168,7 @@ async def core(nc, js):
 
     async def answer(m):
         await m.respond(b"answer to " + m.data)
+
     service = await nc.subscribe("service", cb=answer)
     m = await nc.request("service", b"question", timeout=2)
     say(text(m))
@@ -170,7 +192,9 @@ async def queue_group(nc, js):
     def member(n):
         async def receive(m):
             got.append((n, text(m)))
+
         return receive
+
     subs = [await nc.subscribe("jobs", queue="workers", cb=member(n)) for n in range(3)]
     for i in range(60):
         await nc.publish("jobs", b"%d" % i)
@@ -178,6 +202,7 @@ async def queue_group(nc, js):
 
     async def all_there():
         return len(got) >= 60
+
     await until("60 jobs", all_there)
     say("each job once:", sorted(int(job) for _, job in got) == list(range(60)))
     say("every member had some:", len({n for n, _ in got}) == 3)
@@ -189,8 +214,20 @@ async def queue_group(nc, js):
 async def streams(nc, js):
     info = await js.add_stream(name="ORDERS", subjects=["orders.>"], max_msgs=5, description="all orders")
     c = info.config
-    say(c.name, c.subjects, c.retention, c.storage, c.discard, c.max_msgs, c.max_bytes, c.max_age, c.num_replicas,
-        c.duplicate_window, c.allow_direct, c.description)
+    say(
+        c.name,
+        c.subjects,
+        c.retention,
+        c.storage,
+        c.discard,
+        c.max_msgs,
+        c.max_bytes,
+        c.max_age,
+        c.num_replicas,
+        c.duplicate_window,
+        c.allow_direct,
+        c.description,
+    )
     say(state(info))
     for i in range(7):
         ack = await js.publish("orders.new", b"order %d" % i)
@@ -199,7 +236,9 @@ async def streams(nc, js):
     ack = await js.publish("orders.new", b"once", headers={"Nats-Msg-Id": "id-1"})
     again = await js.publish("orders.new", b"once", headers={"Nats-Msg-Id": "id-1"})
     say(ack.seq, ack.duplicate, again.seq, again.duplicate)
-    await attempt("wrong sequence", js.publish("orders.new", b"", headers={"Nats-Expected-Last-Sequence": "3"}))
+    await attempt(
+        "wrong sequence", js.publish("orders.new", b"", headers={"Nats-Expected-Last-Sequence": "3"})
+    )
     await attempt("wrong stream", js.publish("orders.new", b"", stream="OTHER"))
     await attempt("no stream", js.publish("nowhere", b"", timeout=0.5))
     m = await js.get_msg("ORDERS", 5)
@@ -209,7 +248,9 @@ async def streams(nc, js):
     await attempt("no message", js.get_msg("ORDERS", 1))
     say(await js.delete_msg("ORDERS", 6), state(await js.stream_info("ORDERS")))
     await attempt("delete again", js.delete_msg("ORDERS", 6))
-    info = await js.update_stream(name="ORDERS", subjects=["orders.>", "more.>"], max_msgs=3, allow_direct=True)
+    info = await js.update_stream(
+        name="ORDERS", subjects=["orders.>", "more.>"], max_msgs=3, allow_direct=True
+    )
     say(info.config.subjects, info.config.max_msgs, state(info))
     m = await js.get_msg("ORDERS", 8, direct=True)
     say(m.subject, m.seq, m.data)
@@ -240,8 +281,18 @@ async def pull(nc, js):
     sub = await js.pull_subscribe("pull.>", "worker", stream="PULL")
     info = await sub.consumer_info()
     c = info.config
-    say(info.name, c.durable_name, c.deliver_policy, c.ack_policy, c.ack_wait, c.max_deliver, c.filter_subject,
-        c.replay_policy, c.max_waiting, c.max_ack_pending)
+    say(
+        info.name,
+        c.durable_name,
+        c.deliver_policy,
+        c.ack_policy,
+        c.ack_wait,
+        c.max_deliver,
+        c.filter_subject,
+        c.replay_policy,
+        c.max_waiting,
+        c.max_ack_pending,
+    )
     say(numbers(info))
     msgs = await sub.fetch(4, timeout=2)
     for m in msgs:
@@ -287,10 +338,10 @@ async def redelivery(nc, js):
     await attempt("given up", sub.fetch(1, timeout=0.5))
     say(numbers(await sub.consumer_info()))
     await js.publish("again.odd", b"delayed")
-    m, = await sub.fetch(1, timeout=2)
+    (m,) = await sub.fetch(1, timeout=2)
     await m.nak(delay=0.3)
     await attempt("too early", sub.fetch(1, timeout=0.1))
-    m, = await sub.fetch(1, timeout=2)
+    (m,) = await sub.fetch(1, timeout=2)
     say(text(m), m.metadata.num_delivered)
     await m.ack_sync(timeout=2)
     await js.delete_stream("AGAIN")
@@ -320,11 +371,19 @@ async def push(nc, js):
 
     async def receive(m):
         got.append(text(m))
-    heads = await js.subscribe("push.>", cb=receive, idle_heartbeat=0.2, flow_control=True, stream="PUSH",
-                               config=api.ConsumerConfig(headers_only=True))
+
+    heads = await js.subscribe(
+        "push.>",
+        cb=receive,
+        idle_heartbeat=0.2,
+        flow_control=True,
+        stream="PUSH",
+        config=api.ConsumerConfig(headers_only=True),
+    )
 
     async def eight():
         return len(got) >= 8
+
     await until("8 messages", eight)
     say(got)
     for s in (new, last, heads):
@@ -353,14 +412,19 @@ async def deliver_group(nc, js):
         async def receive(m):
             got.append((n, text(m)))
             await m.ack()
+
         return receive
-    subs = [await js.subscribe("tasks", queue="crew", durable="crew", cb=worker(n), manual_ack=True)
-            for n in range(3)]
+
+    subs = [
+        await js.subscribe("tasks", queue="crew", durable="crew", cb=worker(n), manual_ack=True)
+        for n in range(3)
+    ]
     for i in range(60):
         await js.publish("tasks", b"%d" % i)
 
     async def empty():
         return (await js.stream_info("TASKS")).state.messages == 0
+
     await until("an empty stream", empty)
     say("each task once:", sorted(int(t) for _, t in got) == list(range(60)))
     say("every worker had some:", len({n for n, _ in got}) == 3)
@@ -374,14 +438,28 @@ async def deliver_group(nc, js):
 @section
 async def consumers(nc, js):
     await filled(js, "CONS", 4)
-    info = await js.add_consumer("CONS", durable_name="a", ack_policy="explicit", deliver_policy="by_start_sequence",
-                                 opt_start_seq=3, description="from the third")
+    info = await js.add_consumer(
+        "CONS",
+        durable_name="a",
+        ack_policy="explicit",
+        deliver_policy="by_start_sequence",
+        opt_start_seq=3,
+        description="from the third",
+    )
     say(info.name, info.config.opt_start_seq, info.config.description, numbers(info))
-    await attempt("changed", js.add_consumer("CONS", durable_name="a", ack_policy="none",
-                                             deliver_policy="by_start_sequence", opt_start_seq=3))
-    await attempt("no such policy", js.add_consumer("CONS", durable_name="b", ack_policy="explicit",
-                                                    deliver_policy="by_start_sequence"))
-    await attempt("outside", js.add_consumer("CONS", durable_name="c", filter_subjects=["cons.odd", "cons.>"]))
+    await attempt(
+        "changed",
+        js.add_consumer(
+            "CONS", durable_name="a", ack_policy="none", deliver_policy="by_start_sequence", opt_start_seq=3
+        ),
+    )
+    await attempt(
+        "no such policy",
+        js.add_consumer("CONS", durable_name="b", ack_policy="explicit", deliver_policy="by_start_sequence"),
+    )
+    await attempt(
+        "outside", js.add_consumer("CONS", durable_name="c", filter_subjects=["cons.odd", "cons.>"])
+    )
     info = await js.add_consumer("CONS", durable_name="d", ack_policy="all", max_ack_pending=2)
     sub = await js.pull_subscribe_bind("d", "CONS")
     two = await all_of(sub, 4)
@@ -402,7 +480,7 @@ async def interest(nc, js):
     b = await js.pull_subscribe("news", "b")
     await js.publish("news", b"both listen")
     for sub in (a, b):
-        m, = await sub.fetch(1, timeout=2)
+        (m,) = await sub.fetch(1, timeout=2)
         await m.ack_sync(timeout=2)
         say(text(m), state(await js.stream_info("NEWS")))
     await js.delete_stream("NEWS")
@@ -449,7 +527,9 @@ async def object_store(nc, js):
     say(info.name, info.size, info.chunks, info.digest)
     got = await store.get("big")
     say(got.data == data)
-    info = await store.put("big", b"small now", meta=api.ObjectMeta(description="replaced", headers={"K": "v"}))
+    info = await store.put(
+        "big", b"small now", meta=api.ObjectMeta(description="replaced", headers={"K": "v"})
+    )
     say(info.size, info.chunks, (await store.get("big")).data, info.description, info.headers)
     await store.put("other", b"")
     say(sorted((i.name, i.size) for i in await store.list()))
@@ -461,6 +541,7 @@ async def object_store(nc, js):
     s = (await js.stream_info("OBJ_FILES")).state
     say(s.messages, "messages, last", s.last_seq)
     say(await js.delete_object_store("FILES"))
+
 
 def entry(e):
     return "%s=%s revision %s delta %s %s" % (e.key, e.value, e.revision, e.delta, e.operation)
@@ -478,7 +559,9 @@ async def watched(watcher, n):
 
 @section
 async def key_value_in_full(nc, js):
-    kv = await js.create_key_value(bucket="FULL", history=4, description="all of it", max_value_size=100, direct=True)
+    kv = await js.create_key_value(
+        bucket="FULL", history=4, description="all of it", max_value_size=100, direct=True
+    )
     info = await js.stream_info("KV_FULL")
     say({k: v for k, v in info.config.as_dict().items() if k != "metadata"})
     for n in range(6):
@@ -496,8 +579,12 @@ async def key_value_in_full(nc, js):
     await attempt("update of nothing", kv.update("new", b"x", last=0))
     await attempt("update of something", kv.update("new", b"y", last=0))
     await attempt("delete of a revision", kv.delete("new", last=1))
-    ways = {"all": {}, "history": {"include_history": True}, "no deletes": {"ignore_deletes": True},
-            "meta": {"meta_only": True}}
+    ways = {
+        "all": {},
+        "history": {"include_history": True},
+        "no deletes": {"ignore_deletes": True},
+        "meta": {"meta_only": True},
+    }
     watches = {name: await kv.watchall(**way) for name, way in ways.items()}
     watches["pattern"] = await kv.watch("db.*")
     await kv.put("db.host", b"later")
@@ -545,8 +632,9 @@ async def object_store_in_full(nc, js):
     say({k: v for k, v in config.items() if k != "metadata"})
     watcher = await store.watch()
     data = bytes(i * 11 % 253 for i in range(200_000))
-    meta = api.ObjectMeta(description="in small pieces", headers={"K": "v"},
-                          options=api.ObjectMetaOptions(max_chunk_size=1000))
+    meta = api.ObjectMeta(
+        description="in small pieces", headers={"K": "v"}, options=api.ObjectMetaOptions(max_chunk_size=1000)
+    )
     info = await store.put("file", data, meta=meta)
     say(told(info), state(await js.stream_info("OBJ_FULL")))
     say((await store.get("file")).data == data)
@@ -587,7 +675,6 @@ async def object_store_in_full(nc, js):
     await js.delete_object_store("FULL")
 
 
-
 async def sent(nc, name, **request):
     """A backup of a stream: the answer, the archive, and how it ended."""
     chunks, done, last = [], asyncio.Event(), []
@@ -618,7 +705,7 @@ async def restored(nc, config, state, archive, chunk=512):
         return answer["error"]
     to = answer["deliver_subject"]
     for at in range(0, len(archive), chunk):
-        m = await nc.request(to, archive[at:at + chunk], timeout=2)
+        m = await nc.request(to, archive[at : at + chunk], timeout=2)
         if m.data or m.headers:
             return m.data, m.headers
     done = json.loads((await nc.request(to, b"", timeout=5)).data)
@@ -688,7 +775,11 @@ async def backup_and_restore(nc, js):
         say(numbers(await js.consumer_info("SAVED", "worker")))
         say(state(await js.stream_info("SAVED")))
         await js.delete_stream("SAVED")
-    for what, body in (("empty", b""), ("no subject", b'{"chunk_size":5}'), ("bad", b'{"deliver_subject":"a b"}')):
+    for what, body in (
+        ("empty", b""),
+        ("no subject", b'{"chunk_size":5}'),
+        ("bad", b'{"deliver_subject":"a b"}'),
+    ):
         say(what, (await nc.request("$JS.API.STREAM.SNAPSHOT.NONE", body)).data.decode())
     await filled(js, "SAVED", 3)
     say((await nc.request("$JS.API.STREAM.SNAPSHOT.SAVED", b'{"deliver_subject":"a b"}')).data.decode())
@@ -699,6 +790,7 @@ async def backup_and_restore(nc, js):
     body = json.dumps({"deliver_subject": inbox}).encode()
     await nc.request("$JS.API.STREAM.SNAPSHOT.SAVED", body)
     say("nobody", json.loads((await ends.next_msg(timeout=4)).data).get("error"))
+
 
 @section
 async def backup_flow(nc, js):

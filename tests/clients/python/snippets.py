@@ -5,6 +5,7 @@
 Each program finds what the lesson's world had at that moment: the streams with their messages and consumers. It
 runs as it is shown. Afterwards the server must have what the program says it makes.
 """
+
 import asyncio
 import json
 import os
@@ -37,17 +38,31 @@ class Cluster:
             else:
                 leafnodes = 'remotes: [{ url: "nats-leaf://127.0.0.1:%d" }]' % hub.leafs[n]
             with open(base + ".conf", "w") as f:
-                f.write("""
+                f.write(
+                    """
                     server_name: %s-n%d
                     listen: "127.0.0.1:%d"
                     jetstream { store_dir: "%s", domain: "%s" }
                     cluster { name: "%s", listen: "127.0.0.1:%d", routes: [%s] }
                     leafnodes { %s }
-                """ % (name, n, ports[n], base, name, name, routes[n],
-                       ", ".join('"nats://127.0.0.1:%d"' % r for r in routes), leafnodes))
+                """
+                    % (
+                        name,
+                        n,
+                        ports[n],
+                        base,
+                        name,
+                        name,
+                        routes[n],
+                        ", ".join('"nats://127.0.0.1:%d"' % r for r in routes),
+                        leafnodes,
+                    )
+                )
             self.logs.append(base + ".log")
             with open(base + ".log", "w") as log:
-                self.processes.append(subprocess.Popen([program, "-c", base + ".conf"], stdout=log, stderr=log))
+                self.processes.append(
+                    subprocess.Popen([program, "-c", base + ".conf"], stdout=log, stderr=log)
+                )
 
     def wait(self):
         """Waits until every server is ready. Raises an error with the log of one that ends, or takes minutes."""
@@ -95,7 +110,9 @@ class Runner:
 
     def __init__(self, name, words, folder):
         self.name = name
-        self.process = subprocess.Popen(words, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen(
+            words, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+        )
 
     def run(self, number, url, limit):
         """Runs a program. Returns whether it has ended, rather than being stopped."""
@@ -139,8 +156,11 @@ async def publish_soon(nc, subject):
 
 
 # These subscribe until they are stopped. In Python, a watch ends after the current values.
-ENDLESS = {"Subscribe": ("python", "node", "rust"), "Watch keys": ("node", "rust"),
-           "Watch objects": ("node", "rust")}
+ENDLESS = {
+    "Subscribe": ("python", "node", "rust"),
+    "Watch keys": ("node", "rust"),
+    "Watch objects": ("node", "rust"),
+}
 
 
 async def run(nc, everywhere, snippet, language, runner):
@@ -163,7 +183,9 @@ async def run(nc, everywhere, snippet, language, runner):
     broken = is_broken(snippet, wanted)
     is_endless = language in ENDLESS.get(snippet["title"], ())
     limit = 1 if is_endless else 20
-    publishing = asyncio.ensure_future(publish_soon(nc, wanted[1]["subject"])) if wanted[0] == "Subscribe" else None
+    publishing = (
+        asyncio.ensure_future(publish_soon(nc, wanted[1]["subject"])) if wanted[0] == "Subscribe" else None
+    )
     url = nc.connected_url.geturl()
     try:
         if language == "python":
@@ -190,8 +212,16 @@ async def run(nc, everywhere, snippet, language, runner):
 # What a real cluster answers when a stream's leader changes at just that moment, or while a busy server does not know yet
 # what another one does. Nothing is wrong with the snippet then: it runs again, from the beginning. One that is wrong fails
 # each time.
-TRANSIENT = (nats.errors.TimeoutError, nats.errors.NoRespondersError, nats.js.errors.NoStreamResponseError,
-             nats.js.errors.ServiceUnavailableError, asyncio.TimeoutError, AssertionError, Refused, Shown)
+TRANSIENT = (
+    nats.errors.TimeoutError,
+    nats.errors.NoRespondersError,
+    nats.js.errors.NoStreamResponseError,
+    nats.js.errors.ServiceUnavailableError,
+    asyncio.TimeoutError,
+    AssertionError,
+    Refused,
+    Shown,
+)
 
 
 async def run_patiently(nc, everywhere, snippet, language, runner):
@@ -215,7 +245,11 @@ async def main():
         hub = Cluster(program, folder, "us-east")
         clusters = [hub, Cluster(program, folder, "eu-west", hub)]
         node = ["node", os.path.join(here, "../node/snippets.mjs"), os.path.join(shown, "node")]
-        runners = {"python": None, "node": Runner("node", node, folder), "rust": Runner("rust", [rust], folder)}
+        runners = {
+            "python": None,
+            "node": Runner("node", node, folder),
+            "rust": Runner("rust", [rust], folder),
+        }
         try:
             for cluster in clusters:
                 cluster.wait()

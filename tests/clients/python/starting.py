@@ -5,6 +5,7 @@
 PROGRAM is the real nats-server or the bridge: what is printed must be the same, without ports, times and names
 that servers make up.
 """
+
 import asyncio
 import glob
 import json
@@ -114,7 +115,9 @@ class Server:
 
 class Client:
     def __init__(self, address):
-        self.socket = socket.create_connection((address[0].replace("0.0.0.0", "127.0.0.1"), address[1]), timeout=5)
+        self.socket = socket.create_connection(
+            (address[0].replace("0.0.0.0", "127.0.0.1"), address[1]), timeout=5
+        )
         self.file = self.socket.makefile("rb")
         self.info = json.loads(self.file.readline().split(b" ", 1)[1])
         self.n = 0
@@ -132,12 +135,15 @@ class Client:
         """The answer: headers, and a body read as JSON."""
         self.n += 1
         inbox = b"in.%d" % self.n
-        self.send(CONNECT + b"SUB %s %d\r\nPUB %s %s %d\r\n%s\r\n" % (
-            inbox, self.n, subject.encode(), inbox, len(body), body))
+        self.send(
+            CONNECT
+            + b"SUB %s %d\r\nPUB %s %s %d\r\n%s\r\n"
+            % (inbox, self.n, subject.encode(), inbox, len(body), body)
+        )
         words = self.line().split()
         sizes = [int(w) for w in words[3:]] if words[0] == "HMSG" else [0, int(words[3])]
         data = self.file.read(sizes[-1] + 2)[:-2]
-        head, body = data[:sizes[0]], data[sizes[0]:]
+        head, body = data[: sizes[0]], data[sizes[0] :]
         return head.decode().replace("\r\n", "|"), json.loads(body) if body else None
 
     def close(self):
@@ -158,12 +164,35 @@ def some(document, *names):
 
 
 def flags():
-    with Server("-p", "-1", "-a", "127.0.0.1", "-n", "bob", "-P", "DIR/pid", "-l", "DIR/log",
-                "--ports_file_dir", "DIR") as s:
+    with Server(
+        "-p",
+        "-1",
+        "-a",
+        "127.0.0.1",
+        "-n",
+        "bob",
+        "-P",
+        "DIR/pid",
+        "-l",
+        "DIR/log",
+        "--ports_file_dir",
+        "DIR",
+    ) as s:
         host, port = s.ready("log")
         c = Client((host, port))
         say(host, c.info["host"], c.info["port"] == port, c.info["server_name"], c.info.get("jetstream"))
-        say(some(c.info, "version", "proto", "headers", "max_payload", "client_ip", "tls_required", "auth_required"))
+        say(
+            some(
+                c.info,
+                "version",
+                "proto",
+                "headers",
+                "max_payload",
+                "client_ip",
+                "tls_required",
+                "auth_required",
+            )
+        )
         say("pid", s.read("pid") == str(s.process.pid))
         say("ports", s.ports() == {"nats": ["nats://127.0.0.1:%d" % port]})
         say("log form", all(LINE.match(line) for line in s.read("log").splitlines()), s.read("stderr") == "")
@@ -176,9 +205,11 @@ def flags():
 
 
 def other_ways_of_writing():
-    for words in (["--port=-1", "--addr=127.0.0.1", "--jetstream", "-sd=DIR/js", "--server_name", "x"],
-                  ["-port", "-1", "-net", "127.0.0.1", "-js=true", "--store_dir", "DIR/js", "-name=x"],
-                  ["-p=-1", "-a=127.0.0.1", "-js", "--js=false", "-n", "x", "-DV"]):
+    for words in (
+        ["--port=-1", "--addr=127.0.0.1", "--jetstream", "-sd=DIR/js", "--server_name", "x"],
+        ["-port", "-1", "-net", "127.0.0.1", "-js=true", "--store_dir", "DIR/js", "-name=x"],
+        ["-p=-1", "-a=127.0.0.1", "-js", "--js=false", "-n", "x", "-DV"],
+    ):
         with Server(*words) as s:
             c = Client(s.ready())
             say(c.info["server_name"], c.info.get("jetstream"))
@@ -197,9 +228,29 @@ def monitoring():
         say(get(url + "/nothing")[:2])
         status, kind, body = get(url + "/varz")
         varz = json.loads(body)
-        say(status, kind, some(varz, "server_name", "version", "host", "max_payload", "max_connections", "connections",
-                               "ping_interval", "ping_max", "max_control_line", "max_pending", "system_account"))
-        say(varz["port"] == port, sorted(varz["jetstream"]), some(varz["jetstream"]["stats"], "storage", "memory"))
+        say(
+            status,
+            kind,
+            some(
+                varz,
+                "server_name",
+                "version",
+                "host",
+                "max_payload",
+                "max_connections",
+                "connections",
+                "ping_interval",
+                "ping_max",
+                "max_control_line",
+                "max_pending",
+                "system_account",
+            ),
+        )
+        say(
+            varz["port"] == port,
+            sorted(varz["jetstream"]),
+            some(varz["jetstream"]["stats"], "storage", "memory"),
+        )
         say(varz["jetstream"]["config"]["store_dir"] == s.path("js/jetstream"))
         jsz = json.loads(get(url + "/jsz")[2])
         say(some(jsz, "streams", "consumers", "messages", "bytes", "memory", "storage", "disabled"))
@@ -215,9 +266,11 @@ def monitoring():
 def connections(host, port, url):
     """Who is connected, and the traffic of each."""
     c = Client((host, port))
-    c.send(b'CONNECT {"verbose":false,"pedantic":false,"name":"me","lang":"py","version":"1.2","headers":true,'
-           b'"no_responders":true,"protocol":1}\r\nSUB talk 1\r\nSUB more some 2\r\nUNSUB 2 4\r\nPUB talk 5\r\nhello\r\n'
-           b"HPUB more 12 14\r\nNATS/1.0\r\n\r\nhi\r\nPUB nobody talk 2\r\nhi\r\nPING\r\n")
+    c.send(
+        b'CONNECT {"verbose":false,"pedantic":false,"name":"me","lang":"py","version":"1.2","headers":true,'
+        b'"no_responders":true,"protocol":1}\r\nSUB talk 1\r\nSUB more some 2\r\nUNSUB 2 4\r\nPUB talk 5\r\nhello\r\n'
+        b"HPUB more 12 14\r\nNATS/1.0\r\n\r\nhi\r\nPUB nobody talk 2\r\nhi\r\nPING\r\n"
+    )
     while c.line() != "PONG":
         pass
     sent_all(url, c.info["client_id"])
@@ -228,8 +281,25 @@ def connections(host, port, url):
         one.get("subscriptions_list", []).sort()
         say(some(connz, "limit", "offset"))
         say(sorted(set(one) - {"rtt"}))
-        say(some(one, "kind", "type", "ip", "in_msgs", "out_msgs", "in_bytes", "out_bytes", "subscriptions", "name",
-                 "lang", "version", "pending_bytes", "idle", "subscriptions_list"))
+        say(
+            some(
+                one,
+                "kind",
+                "type",
+                "ip",
+                "in_msgs",
+                "out_msgs",
+                "in_bytes",
+                "out_bytes",
+                "subscriptions",
+                "name",
+                "lang",
+                "version",
+                "pending_bytes",
+                "idle",
+                "subscriptions_list",
+            )
+        )
         say(one["port"] == c.socket.getsockname()[1], one["cid"] == c.info["client_id"])
         for sub in sorted(one.get("subscriptions_list_detail", []), key=lambda sub: sub["sid"]):
             say(some(sub, "subject", "qgroup", "sid", "msgs", "max"))
@@ -291,22 +361,33 @@ def configuration():
         say(c.request("$JS.other.API.INFO"))
         for storage, size in (("memory", 3 << 20), ("memory", (3 << 20) + 1), ("file", 501 << 20)):
             body = {"name": "S", "subjects": ["s"], "storage": storage, "max_bytes": size}
-            say(storage, size, c.request("$JS.API.STREAM.CREATE.S", json.dumps(body).encode())[1].get("error"))
+            say(
+                storage, size, c.request("$JS.API.STREAM.CREATE.S", json.dumps(body).encode())[1].get("error")
+            )
             c.request("$JS.API.STREAM.DELETE.S")
         body = b'{"name":"S","subjects":["s"],"surplus":1}'
         say("strict", c.request("$JS.API.STREAM.CREATE.S", body)[1].get("error", {}).get("err_code"))
         c.send(b"PUB s 131073\r\n")
         say(c.line())
         c.close()
-    with Server("-p", "-1", "-n", "flag", "-a", "127.0.0.1", config="port: 4222\nserver_name: file\njetstream: enabled\n"
-                "max_payload: 1k\njetstream { strict: false, store_dir: 'DIR/js' }") as s:
+    with Server(
+        "-p",
+        "-1",
+        "-n",
+        "flag",
+        "-a",
+        "127.0.0.1",
+        config="port: 4222\nserver_name: file\njetstream: enabled\n"
+        "max_payload: 1k\njetstream { strict: false, store_dir: 'DIR/js' }",
+    ) as s:
         c = Client(s.ready())
         say(some(c.info, "server_name", "host", "max_payload", "jetstream"), c.info["port"] != 4222)
         c.close()
 
 
 def tuning():
-    with Server(config="""
+    with Server(
+        config="""
             ANY: -1
             listen: "127.0.0.1:-1"
             http_port: $ANY
@@ -314,7 +395,8 @@ def tuning():
             max_connections: 1000
             server_metadata { rack: a }
             jetstream { store_dir: "DIR/js", request_queue_limit: 5000, limits { max_ha_assets: 10 } }
-            """) as s:
+            """
+    ) as s:
         c = Client(s.ready())
         say(some(c.info, "jetstream"))
         c.close()
@@ -322,10 +404,15 @@ def tuning():
 
 def restarts():
     """Streams, consumers and buckets in files come back, on another port; those in memory do not."""
+
     async def connect(s):
         address = s.ready()
         c = Client(address)
-        say("port", c.info["port"] == address[1], json.loads(get(s.monitor() + "/varz")[2])["port"] == address[1])
+        say(
+            "port",
+            c.info["port"] == address[1],
+            json.loads(get(s.monitor() + "/varz")[2])["port"] == address[1],
+        )
         c.close()
         nc = await nats.connect("nats://%s:%d" % address, allow_reconnect=False)
         return nc, nc.jetstream()
@@ -347,10 +434,20 @@ def restarts():
             await nc.close()
             nc, js = await connect(s)
             say(sig.name, sorted(info.config.name for info in await js.streams_info()))
-            say(ack.seq, (await js.get_msg("FILE", ack.seq)).data, (await (await js.key_value("config")).get("round")).value)
+            say(
+                ack.seq,
+                (await js.get_msg("FILE", ack.seq)).data,
+                (await (await js.key_value("config")).get("round")).value,
+            )
             say("duplicate", (await js.publish("file", b"again", headers={"Nats-Msg-Id": str(n)})).duplicate)
             worker = await js.consumer_info("FILE", "worker")
-            say("worker", worker.ack_floor.stream_seq, worker.num_ack_pending, worker.num_pending, worker.num_waiting)
+            say(
+                "worker",
+                worker.ack_floor.stream_seq,
+                worker.num_ack_pending,
+                worker.num_pending,
+                worker.num_waiting,
+            )
         await nc.close()
 
     with Server("-a", "127.0.0.1", "-p", "-1", "-m", "-1", "-js", "-sd", "DIR/js") as s:
@@ -359,6 +456,7 @@ def restarts():
 
 def lame_duck():
     """SIGUSR2 warns the clients and closes them later; the stream is there after the next start."""
+
     async def run(s):
         warned, closed = asyncio.Event(), asyncio.Event()
 
@@ -372,8 +470,13 @@ def lame_duck():
             pass
 
         address = s.ready()
-        nc = await nats.connect("nats://%s:%d" % address, allow_reconnect=False, lame_duck_mode_cb=on_warning,
-                                closed_cb=on_close, error_cb=on_error)
+        nc = await nats.connect(
+            "nats://%s:%d" % address,
+            allow_reconnect=False,
+            lame_duck_mode_cb=on_warning,
+            closed_cb=on_close,
+            error_cb=on_error,
+        )
         await nc.jetstream().add_stream(name="S", subjects=["s"])
         await nc.jetstream().publish("s", b"kept")
         raw = Client(address)
@@ -410,21 +513,44 @@ def refusals():
             told = s.read("stderr")
             say(what, "refused", [w in told for w in must_say])
             return code
+
     refused("unknown flag", "--no_such_flag", must_say=["flag provided but not defined: -no_such_flag"])
     refused("flag without value", "-p", must_say=["flag needs an argument: -p"])
     refused("value of the wrong kind", "-p", "many", must_say=['invalid value "many" for flag -p'])
     refused("a word", "start", must_say=['unrecognized command: "start"'])
     refused("missing file", "-c", "DIR/none.conf", must_say=["none.conf"])
-    refused("unknown key", config="port: -1\nno_such_key: 1\n", must_say=['server.conf:2:1: unknown field "no_such_key"'])
-    refused("unknown key in jetstream", config="jetstream { no_such_key: 1 }\n", must_say=['unknown field "no_such_key"'])
-    refused("short lame duck", config='lame_duck_duration: "29s"\n', must_say=["invalid lame_duck_duration of 29s, minimum is 30"])
-    refused("long grace period", config='port: -1, lame_duck_grace_period: "3m"\n',
-            must_say=["grace period (3m0s) should be strictly lower than lame duck duration (2m0s)"])
+    refused(
+        "unknown key",
+        config="port: -1\nno_such_key: 1\n",
+        must_say=['server.conf:2:1: unknown field "no_such_key"'],
+    )
+    refused(
+        "unknown key in jetstream",
+        config="jetstream { no_such_key: 1 }\n",
+        must_say=['unknown field "no_such_key"'],
+    )
+    refused(
+        "short lame duck",
+        config='lame_duck_duration: "29s"\n',
+        must_say=["invalid lame_duck_duration of 29s, minimum is 30"],
+    )
+    refused(
+        "long grace period",
+        config='port: -1, lame_duck_grace_period: "3m"\n',
+        must_say=["grace period (3m0s) should be strictly lower than lame duck duration (2m0s)"],
+    )
     refused("unclosed block", config="jetstream {\n", must_say=[])
     busy = socket.socket()
     busy.bind(("127.0.0.1", 0))
     busy.listen(1)
-    refused("busy port", "-a", "127.0.0.1", "-p", str(busy.getsockname()[1]), must_say=["[FTL]", "Error listening on port"])
+    refused(
+        "busy port",
+        "-a",
+        "127.0.0.1",
+        "-p",
+        str(busy.getsockname()[1]),
+        must_say=["[FTL]", "Error listening on port"],
+    )
     busy.close()
 
 

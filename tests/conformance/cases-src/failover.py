@@ -1,4 +1,5 @@
 """Failing over to a mirror in another domain, and back: the requests that the page's buttons send."""
+
 from goldenlib.dsl import HUB_EDGE, case
 
 PATIENCE = 60000
@@ -16,7 +17,9 @@ def configure(c, conn, verb, name, **config):
 
 
 def await_message(c, conn, name, seq):
-    c.poll_api("STREAM.MSG.GET." + name, {"seq": seq}, until={"json.message.seq": seq}, conn=conn, within=PATIENCE)
+    c.poll_api(
+        "STREAM.MSG.GET." + name, {"seq": seq}, until={"json.message.seq": seq}, conn=conn, within=PATIENCE
+    )
 
 
 def await_link(c, conn, domain):
@@ -46,7 +49,9 @@ def _(c):
     configure(c, "h", "UPDATE", "ORDERS", subjects=["fenced.orders.>"])
     c.fault("restore_link", frm="edge", to="hub")
     await_link(c, "e", "hub")
-    configure(c, "e", "UPDATE", "COPY", subjects=["orders.>"], sources=[origin("ORDERS", "hub", opt_start_seq=2)])
+    configure(
+        c, "e", "UPDATE", "COPY", subjects=["orders.>"], sources=[origin("ORDERS", "hub", opt_start_seq=2)]
+    )
     await_message(c, "e", "COPY", 3)
     configure(c, "e", "UPDATE", "COPY", subjects=["orders.>"])
 
@@ -63,12 +68,18 @@ def _(c):
     c.api("STREAM.MSG.GET.COPY", {"seq": 4}, conn="e")
 
 
-BUCKET = dict(max_msgs_per_subject=5, discard="new", deny_delete=True, allow_rollup_hdrs=True, allow_direct=True)
+BUCKET = dict(
+    max_msgs_per_subject=5, discard="new", deny_delete=True, allow_rollup_hdrs=True, allow_direct=True
+)
 
 
 def get(c, bucket, key, conn):
-    c.poll_api("DIRECT.GET.KV_%s.$KV.%s.%s" % (bucket, bucket, key), until={"headers.Nats-Stream": "KV_" + bucket},
-               conn=conn, within=PATIENCE)
+    c.poll_api(
+        "DIRECT.GET.KV_%s.$KV.%s.%s" % (bucket, bucket, key),
+        until={"headers.Nats-Stream": "KV_" + bucket},
+        conn=conn,
+        within=PATIENCE,
+    )
 
 
 @case("domain-bucket-promotion", "mirrors", "domain", topo=HUB_EDGE)
@@ -91,9 +102,19 @@ def _(c):
     c.api("DIRECT.GET.KV_copy.$KV.copy.host", conn="e")
     rename = {"src": "$KV.config.>", "dest": "$KV.copy.>"}
     own = dict(name="KV_copy", subjects=["$KV.copy.>"], **BUCKET)
-    c.api("STREAM.UPDATE.KV_copy", dict(own, sources=[dict(name="KV_copy", subject_transforms=[rename])]), conn="e")
-    configure(c, "e", "UPDATE", **own, sources=[dict(name="KV_copy", filter_subject=rename["src"])],
-              subject_transform=rename)
+    c.api(
+        "STREAM.UPDATE.KV_copy",
+        dict(own, sources=[dict(name="KV_copy", subject_transforms=[rename])]),
+        conn="e",
+    )
+    configure(
+        c,
+        "e",
+        "UPDATE",
+        **own,
+        sources=[dict(name="KV_copy", filter_subject=rename["src"])],
+        subject_transform=rename,
+    )
     get(c, "copy", "host", "e")
     c.req("$KV.copy.host", "db-3", conn="e")
     get(c, "copy", "host", "e")

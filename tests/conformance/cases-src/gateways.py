@@ -3,6 +3,7 @@
 Interest and assignments reach other clusters in their own time, and a busy machine may cost the meta group its leader.
 So whatever can be asked twice is polled, with limits that are reached only if a case fails.
 """
+
 from goldenlib.dsl import HUB_TWO, case, regions
 
 PATIENCE = 60000
@@ -29,12 +30,19 @@ def create(c, conn, name, **config):
     moving = {"json." + key: {"$optional": ANY} for key in ("mirror", "sources") if key in config}
     if moving:
         moving["json.state"] = ANY
-    ask(c, conn, "STREAM.CREATE." + name, dict(name=name, **config),
-        mask={"json.did_create": {"$optional": True}, **moving})
+    ask(
+        c,
+        conn,
+        "STREAM.CREATE." + name,
+        dict(name=name, **config),
+        mask={"json.did_create": {"$optional": True}, **moving},
+    )
 
 
 def refused(c, conn, verb, name, code, **config):
-    ask(c, conn, "STREAM.%s.%s" % (verb, name), dict(name=name, **config), until={"json.error.err_code": code})
+    ask(
+        c, conn, "STREAM.%s.%s" % (verb, name), dict(name=name, **config), until={"json.error.err_code": code}
+    )
 
 
 def holds(c, conn, name, messages):
@@ -48,8 +56,15 @@ def store(c, conn, subject, text):
 
 def store_afar(c, conn, subject, text):
     """Publishes to a stream in another cluster, whose interest may be on its way. The ID keeps it to one message."""
-    c.poll(subject, text, headers={"Nats-Msg-Id": text}, until={"json.duplicate": True}, conn=conn, within=PATIENCE,
-           mask={"json.duplicate": {"$optional": True}})
+    c.poll(
+        subject,
+        text,
+        headers={"Nats-Msg-Id": text},
+        until={"json.duplicate": True},
+        conn=conn,
+        within=PATIENCE,
+        mask={"json.duplicate": {"$optional": True}},
+    )
 
 
 def await_interest(c, of, at, mark):
@@ -61,7 +76,13 @@ def await_interest(c, of, at, mark):
 
 def read_from(c, conn, stream, answering):
     """Reads the first message of `stream` directly, until the stream `answering` is the one that answers."""
-    c.poll_api("DIRECT.GET." + stream, {"seq": 1}, until={"headers.Nats-Stream": answering}, conn=conn, within=PATIENCE)
+    c.poll_api(
+        "DIRECT.GET." + stream,
+        {"seq": 1},
+        until={"headers.Nats-Stream": answering},
+        conn=conn,
+        within=PATIENCE,
+    )
 
 
 def origin_and_mirror(c):
@@ -88,6 +109,7 @@ def stays_leaderless(c, conn):
 @case("gateway-interest-only", "gateways", "gateways", topo=TWO)
 def _(c):
     """A message crosses a gateway only while the other cluster has a subscription for it."""
+
     def stays_at_home():
         c.req("news.a", "anyone?", conn="us", within=PATIENCE)
         c.note("no egress and no hops")
@@ -139,7 +161,12 @@ def _(c):
     store_afar(c, "eu", "a", "one")
     holds(c, "eu", "A", 1)
     c.note("the consumer lives with its stream")
-    ask(c, "eu", "CONSUMER.CREATE.A.C", {"stream_name": "A", "config": {"durable_name": "C", "ack_policy": "explicit"}})
+    ask(
+        c,
+        "eu",
+        "CONSUMER.CREATE.A.C",
+        {"stream_name": "A", "config": {"durable_name": "C", "ack_policy": "explicit"}},
+    )
     await_interest(c, "us", "eu", "MARK")
     c.api("CONSUMER.MSG.NEXT.A.C", {"batch": 1}, conn="eu", within=PATIENCE)
     c.api("STREAM.DELETE.A", conn="eu", within=PATIENCE)
@@ -168,8 +195,13 @@ def _(c):
     create(c, "us", "HOME-US")
     create(c, "eu", "HOME-EU")
     create(c, "us", "AWAY", placement={"cluster": "eu"})
-    ask(c, "us", "STREAM.CREATE.PAIR", {"name": "PAIR", "num_replicas": 2},
-        mask={"json.did_create": {"$optional": True}, "json.cluster": {"$partial": {"name": "eu"}}})
+    ask(
+        c,
+        "us",
+        "STREAM.CREATE.PAIR",
+        {"name": "PAIR", "num_replicas": 2},
+        mask={"json.did_create": {"$optional": True}, "json.cluster": {"$partial": {"name": "eu"}}},
+    )
     refused(c, "us", "CREATE", "NO", 10005, num_replicas=2, placement={"cluster": "us"})
     refused(c, "us", "CREATE", "NO", 10005, placement={"cluster": "mars"})
     refused(c, "us", "CREATE", "NO", 10005, num_replicas=3)
@@ -192,19 +224,30 @@ def _(c):
 def _(c):
     """An update of the placement moves a stream to another cluster, with its messages, its consumer and what that has
     had acknowledged."""
+
     def arrived(cluster):
         return cluster.get("leader") == "eu-0" and not {"replicas", "desired"} & set(cluster)
 
     connect(c, "us", "eu")
     create(c, "us", "S", subjects=["s.*"], placement={"cluster": "us"})
-    ask(c, "us", "CONSUMER.CREATE.S.C", {"stream_name": "S", "config": {"durable_name": "C", "ack_policy": "explicit"}})
+    ask(
+        c,
+        "us",
+        "CONSUMER.CREATE.S.C",
+        {"stream_name": "S", "config": {"durable_name": "C", "ack_policy": "explicit"}},
+    )
     store(c, "us", "s.1", "one")
     store(c, "us", "s.2", "two")
     ask(c, "us", "CONSUMER.INFO.S.C", until={"json.num_pending": 2})
     c.api("CONSUMER.MSG.NEXT.S.C", {"batch": 1}, conn="us", within=PATIENCE, capture={"reply": "first"})
     c.req("${first}", "+ACK", conn="us", within=PATIENCE)
-    c.api("STREAM.UPDATE.S", {"name": "S", "subjects": ["s.*"], "placement": {"cluster": "eu"}}, conn="us",
-          within=PATIENCE, mask={"json.cluster": ANY, "json.state": ANY})
+    c.api(
+        "STREAM.UPDATE.S",
+        {"name": "S", "subjects": ["s.*"], "placement": {"cluster": "eu"}},
+        conn="us",
+        within=PATIENCE,
+        mask={"json.cluster": ANY, "json.state": ANY},
+    )
     ask(c, "eu", "STREAM.INFO.S", until={"json.cluster": arrived}, mask={"json.cluster.leader": "eu-0"})
     ask(c, "eu", "CONSUMER.INFO.S.C", until={"json.cluster": arrived}, mask={"json.cluster.leader": "eu-0"})
     c.api("CONSUMER.MSG.NEXT.S.C", {"batch": 1}, conn="eu", within=PATIENCE)
@@ -237,6 +280,7 @@ def _(c):
 @case("leaf-copies-by-name", "gateways", "gateways", topo=HUB_TWO)
 def _(c):
     """Over leaf links, a name alone means a stream of the own domain: the other two sources and a mirror report 10059."""
+
     def not_found(sources):
         return sum(source.get("error", {}).get("err_code") == 10059 for source in sources) == 2
 
@@ -256,8 +300,13 @@ def _(c):
     for conn in ("eu", "us"):
         for _ in range(5):
             c.api("DIRECT.GET.ORDERS", {"seq": 1}, conn=conn, within=PATIENCE)
-        ask(c, conn, "STREAM.INFO.ORDERS", until={"json.alternates.0.cluster": conn},
-            mask={"json.state.consumer_count": {"$int": [0, 1]}})
+        ask(
+            c,
+            conn,
+            "STREAM.INFO.ORDERS",
+            until={"json.alternates.0.cluster": conn},
+            mask={"json.state.consumer_count": {"$int": [0, 1]}},
+        )
 
 
 @case("gateway-lose-one-of-two", "gateways", "gateways", topo=TWO)
@@ -284,14 +333,24 @@ def _(c):
     origin_and_mirror(c)
     kill(c, "us")
     refused(c, "eu", "UPDATE", "COPY", 10065, **promoted)
-    c.api("STREAM.UPDATE.ORDERS", {"name": "ORDERS", "subjects": ["fenced"], "allow_direct": True}, conn="eu",
-          no_reply=True, within=2000)
+    c.api(
+        "STREAM.UPDATE.ORDERS",
+        {"name": "ORDERS", "subjects": ["fenced"], "allow_direct": True},
+        conn="eu",
+        no_reply=True,
+        within=2000,
+    )
     ask(c, "eu", "STREAM.UPDATE.COPY", dict(name="COPY", **promoted))
     store(c, "eu", "orders.2", "two")
     c.fault("start_server", server="us-0")
     connect(c, "us")
-    ask(c, "us", "STREAM.INFO.ORDERS", until={"json.config.subjects": ["fenced"]},
-        mask={"json.state.consumer_count": {"$int": [0, 1]}})
+    ask(
+        c,
+        "us",
+        "STREAM.INFO.ORDERS",
+        until={"json.config.subjects": ["fenced"]},
+        mask={"json.state.consumer_count": {"$int": [0, 1]}},
+    )
     store_afar(c, "us", "orders.3", "three")
 
 
@@ -340,21 +399,28 @@ def _(c):
     connect(c, "us")
     create(c, "us", "AWAY", placement={"tags": ["!region:us", "!server:eu-0"]})
     refused(c, "us", "CREATE", "NO", 10005, placement={"cluster": "us", "tags": ["!region:us"]})
-    refused(c, "us", "UPDATE", "AWAY", 10005, num_replicas=2, placement={"tags": ["!region:us", "!server:eu-0"]})
+    refused(
+        c, "us", "UPDATE", "AWAY", 10005, num_replicas=2, placement={"tags": ["!region:us", "!server:eu-0"]}
+    )
     create(c, "us", "HOME")
     refused(c, "us", "UPDATE", "HOME", 10005, num_replicas=2)
     refused(c, "us", "UPDATE", "HOME", 10123, num_replicas=2, placement={"cluster": "eu"})
     refused(c, "us", "UPDATE", "HOME", 10005, placement={"cluster": "mars"})
 
 
-WITH_LEAF = {"clusters": [{"name": name, "servers": 1, "domain": domain}
-                          for name, domain in (("us", "hub"), ("eu", "hub"), ("edge", "edge"))],
-             "links": TWO["links"] + [{"kind": "leafnode", "from": "edge", "to": "us"}]}
+WITH_LEAF = {
+    "clusters": [
+        {"name": name, "servers": 1, "domain": domain}
+        for name, domain in (("us", "hub"), ("eu", "hub"), ("edge", "edge"))
+    ],
+    "links": TWO["links"] + [{"kind": "leafnode", "from": "edge", "to": "us"}],
+}
 
 
 @case("gateway-with-leaf", "gateways", "gateways", topo=WITH_LEAF)
 def _(c):
     """A leaf of one cluster publishes to a stream in the other and mirrors it, and is mirrored there in turn."""
+
     def created(conn, **config):
         # a cluster of the engine names its domain here: see docs/simplified.md
         masks = {"json." + key: {"$optional": ANY} for key in ("domain", "mirror", "did_create")}

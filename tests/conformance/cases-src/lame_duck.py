@@ -1,4 +1,5 @@
 """Lame duck mode: what clients see between SIGUSR2 and the end of the server."""
+
 from goldenlib.dsl import CLUSTER3, case, lead
 
 
@@ -37,8 +38,11 @@ def _(c):
     c.stream("ONE", ["one.*"], num_replicas=3)
     lead(c, "ONE", "us-east-1")
     c.update("ONE", ["one.*"], num_replicas=1)
-    c.poll_api("STREAM.INFO.ONE", until={"json.cluster": lambda cluster: not {"replicas", "desired"} & set(cluster)},
-               mask={"json.cluster.leader": "us-east-1"})
+    c.poll_api(
+        "STREAM.INFO.ONE",
+        until={"json.cluster": lambda cluster: not {"replicas", "desired"} & set(cluster)},
+        mask={"json.cluster.leader": "us-east-1"},
+    )
     c.sub("in", "in")
     c.pull("in", "S", "C", batch=1, expires=30_000_000_000)
     c.sleep(500)

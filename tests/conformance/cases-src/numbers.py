@@ -1,4 +1,5 @@
 """Numbers at the limits of Go's types: what the server refuses, changes, or counts on with."""
+
 from goldenlib.dsl import case
 
 MAX = 2**63 - 1
@@ -28,7 +29,9 @@ def _(c):
 def _(c):
     """The limits of a stream at the ends of their types."""
     c.connect()
-    for n, field in enumerate(["max_msgs", "max_age", "max_msgs_per_subject", "max_consumers", "duplicate_window"]):
+    for n, field in enumerate(
+        ["max_msgs", "max_age", "max_msgs_per_subject", "max_consumers", "duplicate_window"]
+    ):
         for m, value in enumerate([MAX, MIN, -2]):
             name = "S%d%d" % (n, m)
             c.stream(name, ["s%d%d.*" % (n, m)], **{field: value})
@@ -41,8 +44,17 @@ def _(c):
     """The limits of a consumer at the ends of their types."""
     c.connect()
     c.stream("S", ["s.*"])
-    fields = ["max_deliver", "max_waiting", "max_ack_pending", "max_batch", "max_expires", "max_bytes",
-              "inactive_threshold", "ack_wait", "rate_limit_bps"]
+    fields = [
+        "max_deliver",
+        "max_waiting",
+        "max_ack_pending",
+        "max_batch",
+        "max_expires",
+        "max_bytes",
+        "inactive_threshold",
+        "ack_wait",
+        "rate_limit_bps",
+    ]
     for n, field in enumerate(fields):
         for m, value in enumerate([MAX, MIN]):
             c.consumer("S", "C%d%d" % (n, m), ack_policy="explicit", **{field: value})
@@ -57,16 +69,18 @@ def _(c):
     for n in range(3):
         c.req("s.a", str(n))
     c.sub("in", "in.*")
-    for n, (req, count) in enumerate([
-        ({"batch": -1}, 1),
-        ({"batch": MIN, "no_wait": True}, 4),
-        ({"batch": MAX, "no_wait": True}, 4),
-        ({"batch": 3, "max_bytes": MAX}, 4),
-        ({"batch": 3, "max_bytes": MIN}, 3),
-        ({"batch": 5, "expires": MIN}, 1),
-        ({"batch": 3, "expires": MAX, "idle_heartbeat": MAX // 2}, 3),
-        ({"batch": LAST, "no_wait": True}, 1),
-    ]):
+    for n, (req, count) in enumerate(
+        [
+            ({"batch": -1}, 1),
+            ({"batch": MIN, "no_wait": True}, 4),
+            ({"batch": MAX, "no_wait": True}, 4),
+            ({"batch": 3, "max_bytes": MAX}, 4),
+            ({"batch": 3, "max_bytes": MIN}, 3),
+            ({"batch": 5, "expires": MIN}, 1),
+            ({"batch": 3, "expires": MAX, "idle_heartbeat": MAX // 2}, 3),
+            ({"batch": LAST, "no_wait": True}, 1),
+        ]
+    ):
         c.consumer("S", "C%d" % n, ack_policy="explicit")
         c.pull("in.%d" % n, "S", "C%d" % n, **req)
         c.expect("in", count)
@@ -101,8 +115,19 @@ def _(c):
     c.stream("S", ["s"])
     c.consumer("S", "C", ack_policy="explicit")
     c.sub("in", "in")
-    for number in ("1e3", "1E3", "1.0", "0.10e1", "-0.0", "1e400", "-1e400", "1e-3", "18446744073709551616",
-                   "123456789012345678901234567890", "9007199254740993.0"):
+    for number in (
+        "1e3",
+        "1E3",
+        "1.0",
+        "0.10e1",
+        "-0.0",
+        "1e400",
+        "-1e400",
+        "1e-3",
+        "18446744073709551616",
+        "123456789012345678901234567890",
+        "9007199254740993.0",
+    ):
         for field in ("max_msgs", "first_seq", "max_msg_size", "description"):
             c.api("STREAM.CREATE.T", '{"name":"T","description":"e 1","%s":%s}' % (field, number), exact=True)
         c.api("STREAM.PURGE.S", '{"keep":%s}' % number, exact=True)

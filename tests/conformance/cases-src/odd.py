@@ -1,4 +1,5 @@
 """Fields and headers where they make little sense, or beside others. Random histories found these."""
+
 from goldenlib.dsl import CLUSTER3, HUB_EDGE, at_rest, case, sec
 
 YEARLY = {"Nats-Schedule": "@yearly", "Nats-Schedule-Target": "s.z"}
@@ -21,10 +22,17 @@ def _(c):
     c.req("s.a", "ordinary")
     c.req("s.b", headers=YEARLY)
     for subject in ("s.c", "t.c"):
-        for headers in (ending("s.a"), ending(subject), ending("s.b"), {"Nats-Scheduler": "s.b"},
-                        {"Nats-Schedule-Next": "purge"}, {"Nats-Schedule-Target": "s.*", "Nats-Schedule-TTL": "x"},
-                        {"Nats-Schedule-Time-Zone": "UTC"}, {"Nats-Schedule-Time-Zone": "Mars/Olympus"},
-                        {**YEARLY, "Nats-Schedule-Time-Zone": ""}):
+        for headers in (
+            ending("s.a"),
+            ending(subject),
+            ending("s.b"),
+            {"Nats-Scheduler": "s.b"},
+            {"Nats-Schedule-Next": "purge"},
+            {"Nats-Schedule-Target": "s.*", "Nats-Schedule-TTL": "x"},
+            {"Nats-Schedule-Time-Zone": "UTC"},
+            {"Nats-Schedule-Time-Zone": "Mars/Olympus"},
+            {**YEARLY, "Nats-Schedule-Time-Zone": ""},
+        ):
             c.req(subject, headers=headers)
     c.note("the same for a message that is not stored yet")
     for first in ({}, YEARLY):
@@ -57,10 +65,19 @@ def _(c):
     c.note("the ack of a batch has no total")
     c.stream("N", ["n"], allow_atomic=True, allow_msg_counter=True)
     c.req("n", headers=batch(1, **{"Nats-Batch-Commit": "1", "Nats-Incr": "+2"}))
-    c.consumer("S", "D", durable=False, direct=True, deliver_subject="d", mask={"headers.Nats-Stream-Identity": {"$str": True}})
+    c.consumer(
+        "S",
+        "D",
+        durable=False,
+        direct=True,
+        deliver_subject="d",
+        mask={"headers.Nats-Stream-Identity": {"$str": True}},
+    )
     for _ in range(2):
         c.api("CONSUMER.DELETE.S.D")
-    c.api("CONSUMER.DURABLE.CREATE.S.E", {"stream_name": "S", "config": {"durable_name": "E", "name": "OTHER"}})
+    c.api(
+        "CONSUMER.DURABLE.CREATE.S.E", {"stream_name": "S", "config": {"durable_name": "E", "name": "OTHER"}}
+    )
 
 
 @case("odd-stream-fields", "streams", "stream")
@@ -68,7 +85,9 @@ def _(c):
     """Which of two errors a configuration gets, what is refused as pedantic, and republishing after a transform."""
     wrong = {"api": "a.*", "deliver": "d.*"}
     both = [{"src": "s.*.a", "dest": ""}, {"src": "s.a.*", "dest": ""}]
-    transformed = dict(subject_transform={"src": "t.*", "dest": "u.{{wildcard(1)}}"}, republish={"src": ">", "dest": ">"})
+    transformed = dict(
+        subject_transform={"src": "t.*", "dest": "u.{{wildcard(1)}}"}, republish={"src": ">", "dest": ">"}
+    )
     whole = dict(transformed, subject_transform={"src": "t.>", "dest": "u.>"})
     c.connect()
     c.stream("S", ["s.>"], allow_direct=True)
@@ -82,7 +101,7 @@ def _(c):
     c.note("the filters of a source may overlap, unless one contains the other")
     c.update("M", sources=[{"name": "S", "subject_transforms": both}])
     for name, wrong_too in (("T", {"max_age": -1}), ("T", {"num_replicas": 2}), ("S", {}), ("T", {})):
-        c.stream(name, ["s.>"], max_bytes=2 ** 60, **wrong_too)
+        c.stream(name, ["s.>"], max_bytes=2**60, **wrong_too)
     c.update("S", ["s.>"], allow_msg_counter=True, subject_delete_marker_ttl=60 * sec)
     c.stream("T", ["t.*"], republish={"dest": "r.>"}, pedantic=True)
     c.stream("T", ["t.*"], republish={"dest": "t.>"}, placement={"preferred": "main-0"})
@@ -98,8 +117,14 @@ def _(c):
 @case("counter-with-sources", "mirrors", "source")
 def _(c):
     """A counter adds the totals of its sources, also if they have kept only their last message."""
+
     def total(value):
-        c.poll_api("DIRECT.GET.ALL.n", until={"json.val": value}, mask={"headers.Nats-Sequence": {"$str": True}}, within=30000)
+        c.poll_api(
+            "DIRECT.GET.ALL.n",
+            until={"json.val": value},
+            mask={"headers.Nats-Sequence": {"$str": True}},
+            within=30000,
+        )
 
     c.connect()
     for name in "AB":
@@ -139,13 +164,16 @@ def _(c):
     c.poll_api("STREAM.INFO.Q", until={"json.state.consumer_count": 1}, within=30000)
     c.consumer("Q", "A", ack_policy="explicit", filter_subject="q.a")
     c.consumer("Q", "B", ack_policy="explicit", filter_subject="q.b")
-    c.consumer("Q", "C", ack_policy="explicit", sourcing=True, mask={"headers.Nats-Stream-Identity": {"$str": True}})
+    c.consumer(
+        "Q", "C", ack_policy="explicit", sourcing=True, mask={"headers.Nats-Stream-Identity": {"$str": True}}
+    )
 
 
 @case("cluster-consumers-follow-retention", "cluster", "cluster", topo=CLUSTER3)
 def _(c):
     """With interest retention, a consumer of one replica gets as many as its stream: when that is scaled up, and when it
     gets that retention."""
+
     def has_three(info):
         return len(info.get("cluster", {}).get("replicas", [])) == 2 and at_rest(info)
 
@@ -154,7 +182,14 @@ def _(c):
         c.stream(name, **before)
         c.look(name)
         c.consumer(name, "C", ack_policy="explicit", num_replicas=1)
-        c.api("STREAM.UPDATE." + name, dict(name=name, retention="interest", num_replicas=3),
-              mask={"json.cluster": {"$any": True}, "json.state": {"$any": True}, "json.config.retention": {"$str": True}})
+        c.api(
+            "STREAM.UPDATE." + name,
+            dict(name=name, retention="interest", num_replicas=3),
+            mask={
+                "json.cluster": {"$any": True},
+                "json.state": {"$any": True},
+                "json.config.retention": {"$str": True},
+            },
+        )
         c.poll_api("CONSUMER.INFO.%s.C" % name, until={"json": has_three}, within=60000)
     c.consumer("S", "D", durable=False, direct=True, deliver_subject="d", num_replicas=3)

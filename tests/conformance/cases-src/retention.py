@@ -1,4 +1,5 @@
 """What a work queue or a stream of interest keeps when a consumer goes, while another stream copies it."""
+
 from goldenlib.dsl import CLUSTER3, acks, case, sec
 
 MIRROR = {"mirror": {"name": "Q"}}
@@ -21,8 +22,11 @@ def copied(c, retention, copy, wait=0, **cfg):
 
 
 def holds(c, messages, consumers):
-    c.poll_api("STREAM.INFO.Q", until={"json.state.messages": messages, "json.state.consumer_count": consumers},
-               within=30000)
+    c.poll_api(
+        "STREAM.INFO.Q",
+        until={"json.state.messages": messages, "json.state.consumer_count": consumers},
+        within=30000,
+    )
 
 
 def next_worker(c):

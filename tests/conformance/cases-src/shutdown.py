@@ -1,4 +1,5 @@
 """What clients see when servers stop and return: who leads then, what is offline, open pulls and direct reads."""
+
 from goldenlib.dsl import CLUSTER3, case, lead, sec
 
 # the real server goes on counting what a server had that is gone
@@ -7,13 +8,21 @@ GONE = {"json.storage": {"$int": True}}
 
 def settled(cluster, leader, replicas):
     others = cluster.get("replicas") or []
-    return (len(others) == replicas - 1 and cluster.get("leader") == leader and "desired" not in cluster
-            and all(other["current"] for other in others))
+    return (
+        len(others) == replicas - 1
+        and cluster.get("leader") == leader
+        and "desired" not in cluster
+        and all(other["current"] for other in others)
+    )
 
 
 def await_leader(c, name):
-    c.poll_api("STREAM.INFO." + name, until={"json.cluster.leader": bool}, mask={"json.cluster.replicas": {"$any": True}},
-               within=30000)
+    c.poll_api(
+        "STREAM.INFO." + name,
+        until={"json.cluster.leader": bool},
+        mask={"json.cluster.replicas": {"$any": True}},
+        within=30000,
+    )
 
 
 def stream_on(c, name, server, replicas, **cfg):
@@ -23,8 +32,11 @@ def stream_on(c, name, server, replicas, **cfg):
     lead(c, name, server)
     if replicas < 3:
         c.update(name, subjects, num_replicas=replicas, **cfg)
-        c.poll_api("STREAM.INFO." + name, until={"json.cluster": lambda cluster: settled(cluster, server, replicas)},
-                   mask={"json.cluster.leader": server})
+        c.poll_api(
+            "STREAM.INFO." + name,
+            until={"json.cluster": lambda cluster: settled(cluster, server, replicas)},
+            mask={"json.cluster.leader": server},
+        )
 
 
 @case("cluster-stop-no-majority", "cluster", "cluster", topo=CLUSTER3)
@@ -79,7 +91,11 @@ def _(c):
     c.api("INFO", within=2000, mask=GONE)
     c.api("STREAM.PURGE.S", no_reply=True, within=1500)
     c.api("STREAM.MSG.GET.S", {"seq": 1}, no_reply=True, within=1500)
-    c.api("CONSUMER.PAUSE.S.C", {"pause_until": "2100-01-01T00:00:00Z"}, mask={"json.pause_remaining": {"$int": True}})
+    c.api(
+        "CONSUMER.PAUSE.S.C",
+        {"pause_until": "2100-01-01T00:00:00Z"},
+        mask={"json.pause_remaining": {"$int": True}},
+    )
     c.api("CONSUMER.DELETE.S.C")
     c.api("CONSUMER.NAMES.S")
     c.api("STREAM.DELETE.S")
@@ -169,7 +185,12 @@ def _(c):
     c.api("STREAM.UPDATE.S", {"name": "S", "subjects": ["s.*", "more"]}, no_reply=True, within=1500)
     c.api("STREAM.CREATE.S", {"name": "S", "subjects": ["s.*", "more"]}, no_reply=True, within=1500)
     c.cinfo("S", "C", no_reply=True, within=1500)
-    c.api("CONSUMER.CREATE.S.D", {"stream_name": "S", "config": {"name": "D", "ack_policy": "explicit"}}, no_reply=True, within=1500)
+    c.api(
+        "CONSUMER.CREATE.S.D",
+        {"stream_name": "S", "config": {"name": "D", "ack_policy": "explicit"}},
+        no_reply=True,
+        within=1500,
+    )
     c.api("STREAM.NAMES")
     c.api("STREAM.LIST", no_reply=True, within=3000)
     c.api("STREAM.LIST", within=6000)
@@ -188,8 +209,11 @@ def _(c):
 def _(c):
     """The followers of a new stream answer direct reads only after two seconds."""
     c.connect(server=0)
-    c.api("STREAM.CREATE.S", {"name": "S", "subjects": ["s.*"], "num_replicas": 3, "allow_direct": True},
-          capture={"json.cluster.leader": "leader", "json.cluster.replicas.0.name": "other"})
+    c.api(
+        "STREAM.CREATE.S",
+        {"name": "S", "subjects": ["s.*"], "num_replicas": 3, "allow_direct": True},
+        capture={"json.cluster.leader": "leader", "json.cluster.replicas.0.name": "other"},
+    )
     c.connect("d", server="${other}")
     c.req("s.a", "1", conn="d")
     c.fault("kill_server", server="${leader}")
@@ -244,8 +268,11 @@ def _(c):
     c.info("P", capture={"json.state.last_ts": "purged"})
     c.api("STREAM.MSG.GET.D", {"seq": 2}, capture={"json.message.time": "second"})
     for name in ("P", "D"):
-        c.api("STREAM.UPDATE." + name, {"name": name, "subjects": [name.lower() + ".*"], "num_replicas": 3},
-              mask={"json.cluster": {"$any": True}})
+        c.api(
+            "STREAM.UPDATE." + name,
+            {"name": name, "subjects": [name.lower() + ".*"], "num_replicas": 3},
+            mask={"json.cluster": {"$any": True}},
+        )
         c.sleep(3000)
         lead(c, name, "us-east-0")
         c.info(name)
@@ -336,8 +363,15 @@ def _(c):
     c.sub("in", "in")
     for name in "ST":
         for info in ("STREAM.INFO.%s", "CONSUMER.INFO.%s.C"):
-            c.poll_api(info % name, within=60000,
-                       until={"json.cluster": lambda cluster: cluster.get("leader") and settled(cluster, cluster["leader"], 2)})
+            c.poll_api(
+                info % name,
+                within=60000,
+                until={
+                    "json.cluster": lambda cluster: (
+                        cluster.get("leader") and settled(cluster, cluster["leader"], 2)
+                    )
+                },
+            )
         c.req(name.lower() + ".a", "after")
         c.pull("in", name, "C", batch=2)
         c.expect("in", 2)

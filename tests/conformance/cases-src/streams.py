@@ -1,4 +1,5 @@
 """Streams: which messages count as duplicates, and what updates and requests do at their edges."""
+
 from goldenlib.dsl import CLUSTER3, acks, case, sec
 
 
@@ -54,6 +55,7 @@ def dedupe_after(c, stop):
 def limited(c, **config):
     def update(**limits):
         c.update("S", ["s"], **config, consumer_limits=limits)
+
     c.consumer("S", "a", ack_policy="explicit", max_ack_pending=100, inactive_threshold=60 * sec)
     update(max_ack_pending=99)
     update(inactive_threshold=59 * sec)
@@ -76,7 +78,10 @@ def limited(c, **config):
 
 def many(c, create, limit):
     create("S")
-    body = {"stream_name": "S", "config": {"name": "c${i}", "durable_name": "c${i}", "ack_policy": "explicit", "mem_storage": True}}
+    body = {
+        "stream_name": "S",
+        "config": {"name": "c${i}", "durable_name": "c${i}", "ack_policy": "explicit", "mem_storage": True},
+    }
     c.pub("$JS.API.CONSUMER.CREATE.S.c${i}", body, times=limit)
     c.poll_api("STREAM.INFO.S", until={"json.state.consumer_count": limit}, within=60000)
     c.consumer("S", "one-more", ack_policy="explicit")
@@ -229,7 +234,12 @@ def _(c):
         c.sub("in" + s, "in." + s)
 
         def ask(at, **more):
-            c.pub("$JS.API.DIRECT.GET." + name, dict({"multi_last": [s + ".*"], "up_to_time": at}, **more), reply="in." + s)
+            c.pub(
+                "$JS.API.DIRECT.GET." + name,
+                dict({"multi_last": [s + ".*"], "up_to_time": at}, **more),
+                reply="in." + s,
+            )
+
         ask("2026-01-01T00:00:00Z")
         c.expect("in" + s, 1)
         for n, subject in enumerate(("a", "b", "a", "c", "b"), 1):
@@ -270,10 +280,16 @@ def _(c):
         c.sleep(20)
     late = {"$time_add": ["${t5}", 5000]}
     for count, request in (
-            (3, {"batch": 2, "start_time": "${t3}"}), (2, {"batch": 1, "start_time": "${t3}", "next_by_subj": "s.b"}),
-            (1, {"start_time": late}), (1, {"batch": 3, "start_time": late}), (3, {"multi_last": ["s.*"], "seq": 4}),
-            (3, {"multi_last": ["s.*"], "batch": 2}), (2, {"multi_last": ["s.*"], "batch": 2, "up_to_seq": 1}),
-            (1, {"multi_last": ["s.x"]}), (4, {"multi_last": ["s.*", "s.a"], "up_to_seq": 5})):
+        (3, {"batch": 2, "start_time": "${t3}"}),
+        (2, {"batch": 1, "start_time": "${t3}", "next_by_subj": "s.b"}),
+        (1, {"start_time": late}),
+        (1, {"batch": 3, "start_time": late}),
+        (3, {"multi_last": ["s.*"], "seq": 4}),
+        (3, {"multi_last": ["s.*"], "batch": 2}),
+        (2, {"multi_last": ["s.*"], "batch": 2, "up_to_seq": 1}),
+        (1, {"multi_last": ["s.x"]}),
+        (4, {"multi_last": ["s.*", "s.a"], "up_to_seq": 5}),
+    ):
         c.pub("$JS.API.DIRECT.GET.S", request, reply="in")
         c.expect("in", count)
     c.api("STREAM.MSG.GET.S", {"start_time": "${t3}"})
@@ -290,6 +306,7 @@ def _(c):
 
         def update(subject="*", **config):
             c.update(name, ["%s.%s" % (s, subject)], storage=storage, **config)
+
         c.stream(name, [s + ".*"], storage=storage)
         for n in range(12):
             c.req("%s.%s" % (s, "abc"[n % 3]), "%d" % n)
@@ -334,6 +351,7 @@ def _(c):
         c.req(subject, "x", headers={"Nats-Rollup": what})
         for name in names:
             c.cinfo("S", name)
+
     for subject in ("s.a", "s.b", "s.c", "s.a"):
         c.req(subject, "x")
     c.sub("in", "in")
@@ -403,12 +421,20 @@ def _(c):
 def _(c):
     """Which of two errors of a configuration is told."""
     c.connect()
-    wrong = ({"allow_rollup_hdrs": True, "deny_purge": True}, {"discard_new_per_subject": True},
-             {"allow_msg_counter": True, "retention": "interest"}, {"allow_msg_ttl": True, "subject_delete_marker_ttl": 1},
-             {"allow_msg_schedules": True, "discard": "new"}, {"max_age": 1}, {"duplicate_window": 1}, {"num_replicas": 9},
-             {"mirror": {"name": "M"}, "first_seq": 5}, {"subject_transform": {"src": "a", "dest": "{{x}}"}})
+    wrong = (
+        {"allow_rollup_hdrs": True, "deny_purge": True},
+        {"discard_new_per_subject": True},
+        {"allow_msg_counter": True, "retention": "interest"},
+        {"allow_msg_ttl": True, "subject_delete_marker_ttl": 1},
+        {"allow_msg_schedules": True, "discard": "new"},
+        {"max_age": 1},
+        {"duplicate_window": 1},
+        {"num_replicas": 9},
+        {"mirror": {"name": "M"}, "first_seq": 5},
+        {"subject_transform": {"src": "a", "dest": "{{x}}"}},
+    )
     for n, one in enumerate(wrong):
-        for other in wrong[n + 1:]:
+        for other in wrong[n + 1 :]:
             c.stream("S", ["s"], **dict(one, **other))
 
 
@@ -424,18 +450,57 @@ def _(c):
         c.req("%s.b" % s, "x")
         c.update(name, [s + ".*"], storage=storage, max_age=1 * sec, duplicate_window=1 * sec)
         c.info(name)
-    c.stream("M", ["k.*"], max_age=3600 * sec, allow_msg_ttl=True, subject_delete_marker_ttl=60 * sec, allow_rollup_hdrs=True)
+    c.stream(
+        "M",
+        ["k.*"],
+        max_age=3600 * sec,
+        allow_msg_ttl=True,
+        subject_delete_marker_ttl=60 * sec,
+        allow_rollup_hdrs=True,
+    )
     c.req("k.a", "x")
     c.sleep(1100)
     c.req("k.b", "x")
-    c.update("M", ["k.*"], max_age=1 * sec, duplicate_window=1 * sec, allow_msg_ttl=True, subject_delete_marker_ttl=60 * sec,
-             allow_rollup_hdrs=True)
+    c.update(
+        "M",
+        ["k.*"],
+        max_age=1 * sec,
+        duplicate_window=1 * sec,
+        allow_msg_ttl=True,
+        subject_delete_marker_ttl=60 * sec,
+        allow_rollup_hdrs=True,
+    )
 
 
 BROKEN = (
-    '{', '{"name"', '{"name" x', '{"name":', '{"name":"S"', '{"name":"S" x', '{"name":"S",', '{"name":"S",}', '{"name":"S"} x',
-    'x', '{oops', "{'name':1}", '[1,', '[1 2]', '[1,]', '{"a":tru}', '{"a":nul', '{"a":1.x}', '{"a":-}', '{"a":01}',
-    '{"a":"\n"}', '{"a":"\\x"}', '{"a":"\\u00g"}', '{"a":"', '{"a":\u00e4}', '{"a" "b"}', '  ')
+    "{",
+    '{"name"',
+    '{"name" x',
+    '{"name":',
+    '{"name":"S"',
+    '{"name":"S" x',
+    '{"name":"S",',
+    '{"name":"S",}',
+    '{"name":"S"} x',
+    "x",
+    "{oops",
+    "{'name':1}",
+    "[1,",
+    "[1 2]",
+    "[1,]",
+    '{"a":tru}',
+    '{"a":nul',
+    '{"a":1.x}',
+    '{"a":-}',
+    '{"a":01}',
+    '{"a":"\n"}',
+    '{"a":"\\x"}',
+    '{"a":"\\u00g"}',
+    '{"a":"',
+    '{"a":\u00e4}',
+    '{"a" "b"}',
+    "  ",
+)
 
 
 @case("api-broken-json", "streams", "stream")
@@ -467,23 +532,58 @@ def _(c):
     c.stream("S", ["s"])
     c.consumer("S", "C", ack_policy="explicit")
     for field in (
-            '"subjects":[1]', '"subjects":[null]', '"subjects":"s"', '"max_age":"1s"', '"placement":{"tags":"x"}',
-            '"mirror":{"external":{"api":5}}', '"mirror":{"opt_start_time":5}', '"mirror":{"opt_start_time":"x"}', '"sources":{}',
-            '"sources":[{"name":"A"},{"name":5}]', '"sources":[1]', '"sources":[null]',
-            '"sources":[{"name":"A","subject_transforms":[{"src":5}]}]', '"metadata":{"a":1}', '"metadata":[]', '"storage":5',
-            '"max_msgs":1.5', '"max_consumers":"1"', '"num_replicas":"1"', '"max_msg_size":3000000000', '"first_seq":-1',
-            '"consumer_limits":{"max_ack_pending":"x"}', '"sealed":0', '"x":{"y":1}'):
+        '"subjects":[1]',
+        '"subjects":[null]',
+        '"subjects":"s"',
+        '"max_age":"1s"',
+        '"placement":{"tags":"x"}',
+        '"mirror":{"external":{"api":5}}',
+        '"mirror":{"opt_start_time":5}',
+        '"mirror":{"opt_start_time":"x"}',
+        '"sources":{}',
+        '"sources":[{"name":"A"},{"name":5}]',
+        '"sources":[1]',
+        '"sources":[null]',
+        '"sources":[{"name":"A","subject_transforms":[{"src":5}]}]',
+        '"metadata":{"a":1}',
+        '"metadata":[]',
+        '"storage":5',
+        '"max_msgs":1.5',
+        '"max_consumers":"1"',
+        '"num_replicas":"1"',
+        '"max_msg_size":3000000000',
+        '"first_seq":-1',
+        '"consumer_limits":{"max_ack_pending":"x"}',
+        '"sealed":0',
+        '"x":{"y":1}',
+    ):
         c.api("STREAM.CREATE.S", '{"name":"S",%s}' % field, exact=True)
     for body in ("null", "[]", "5"):
         c.api("STREAM.CREATE.S", body, exact=True)
     for field in (
-            '"backoff":["1s"]', '"backoff":[1.5]', '"backoff":5', '"pause_until":5', '"opt_start_time":"x"', '"filter_subjects":[5]',
-            '"ack_policy":5', '"ack_wait":1.5', '"rate_limit_bps":-1', '"durable_name":[]', '"x":5'):
+        '"backoff":["1s"]',
+        '"backoff":[1.5]',
+        '"backoff":5',
+        '"pause_until":5',
+        '"opt_start_time":"x"',
+        '"filter_subjects":[5]',
+        '"ack_policy":5',
+        '"ack_wait":1.5',
+        '"rate_limit_bps":-1',
+        '"durable_name":[]',
+        '"x":5',
+    ):
         c.api("CONSUMER.CREATE.S.C", '{"stream_name":"S","config":{%s}}' % field, exact=True)
     for path, body in (
-            ("STREAM.MSG.GET.S", '{"seq":"x"}'), ("STREAM.MSG.GET.S", "null"), ("STREAM.PURGE.S", "null"),
-            ("STREAM.INFO.S", '{"offset":"x"}'), ("STREAM.NAMES", '{"offset":1.5}'), ("STREAM.LIST", '{"x":5}'),
-            ("CONSUMER.PAUSE.S.C", '{"pause_until":5}'), ("CONSUMER.LIST.S", '{"offset":"x"}')):
+        ("STREAM.MSG.GET.S", '{"seq":"x"}'),
+        ("STREAM.MSG.GET.S", "null"),
+        ("STREAM.PURGE.S", "null"),
+        ("STREAM.INFO.S", '{"offset":"x"}'),
+        ("STREAM.NAMES", '{"offset":1.5}'),
+        ("STREAM.LIST", '{"x":5}'),
+        ("CONSUMER.PAUSE.S.C", '{"pause_until":5}'),
+        ("CONSUMER.LIST.S", '{"offset":"x"}'),
+    ):
         c.api(path, body, exact=True)
 
 
@@ -561,9 +661,11 @@ def _(c):
     def lead(server):
         # the answer is chance: perhaps it leads already
         c.pub("$JS.API.STREAM.LEADER.STEPDOWN.Q", {"placement": {"preferred": server}})
-        c.poll_api("STREAM.INFO.Q", until={"json.cluster.leader": server},
-                   mask={"json.cluster.leader": server})
+        c.poll_api(
+            "STREAM.INFO.Q", until={"json.cluster.leader": server}, mask={"json.cluster.leader": server}
+        )
         c.sleep(500)
+
     lead("us-east-0")
     for name in ("t1", "t2"):
         publish(c, "q", name)
@@ -590,8 +692,13 @@ def _(c):
     c.pub("s", "${i}", times=4)
     c.pub("t", "${i}", times=4)
     c.api("STREAM.PURGE.S", {"seq": 2})
-    starts = {"all": {}, "new": {"deliver_policy": "new"}, "last": {"deliver_policy": "last"},
-              "seq": {"deliver_policy": "by_start_sequence", "opt_start_seq": 3}, "had": {}}
+    starts = {
+        "all": {},
+        "new": {"deliver_policy": "new"},
+        "last": {"deliver_policy": "last"},
+        "seq": {"deliver_policy": "by_start_sequence", "opt_start_seq": 3},
+        "had": {},
+    }
     for name, start in starts.items():
         c.consumer("S", name, ack_policy="explicit", **start)
     c.consumer("T", "all", ack_policy="explicit")
@@ -599,8 +706,11 @@ def _(c):
     known = ["S." + name for name in starts] + ["T.all"]
     for name in known:
         c.pub("$JS.API.CONSUMER.LEADER.STEPDOWN." + name, {"placement": {"preferred": "us-east-0"}})
-        c.poll_api("CONSUMER.INFO." + name, until={"json.cluster.leader": "us-east-0"},
-                   mask={"json.cluster.leader": "us-east-0"})
+        c.poll_api(
+            "CONSUMER.INFO." + name,
+            until={"json.cluster.leader": "us-east-0"},
+            mask={"json.cluster.leader": "us-east-0"},
+        )
     c.sub("in", "in")
     c.pull("in", "S", "had", batch=1)
     c.expect("in", capture=acks("first"))
@@ -621,9 +731,13 @@ def _(c):
 @case("batch-refused-first", "streams", "publish")
 def _(c):
     """A message that is too large, and a stream that is sealed, are told before anything about its batch."""
+
     def send(subject, number, payload="x", **more):
         h = {"Nats-Batch-Id": "b", "Nats-Batch-Sequence": str(number)}
-        c.req(subject, payload, headers=dict(h, **{"Nats-Batch-" + k.capitalize(): v for k, v in more.items()}))
+        c.req(
+            subject, payload, headers=dict(h, **{"Nats-Batch-" + k.capitalize(): v for k, v in more.items()})
+        )
+
     c.connect()
     c.stream("S", ["s"], max_msg_size=100)
     c.stream("A", ["a"], max_msg_size=100, allow_atomic=True)
@@ -658,6 +772,7 @@ def _(c):
         c.api("STREAM.PURGE.S", {"filter": subject})
         for name in filters:
             c.cinfo("S", name)
+
     for subject in ("s.c", "s.a", "t.a", "s.b", "t.b"):
         c.req(subject, "x")
     purge("s.a")
@@ -672,12 +787,24 @@ def _(c):
 def _(c):
     """The messages of a batch count together where a subject may have only so many."""
     c.connect()
-    c.stream("S", ["s.*"], max_msgs=3, max_msgs_per_subject=2, discard="new", discard_new_per_subject=True, allow_atomic=True)
+    c.stream(
+        "S",
+        ["s.*"],
+        max_msgs=3,
+        max_msgs_per_subject=2,
+        discard="new",
+        discard_new_per_subject=True,
+        allow_atomic=True,
+    )
     c.req("s.a", "x")
     for name, subjects in (("one", "aab"), ("two", "abb"), ("three", "b")):
         for n, subject in enumerate(subjects, 1):
             h = {"Nats-Batch-Id": name, "Nats-Batch-Sequence": str(n)}
-            c.req("s." + subject, "x", headers=dict(h, **({"Nats-Batch-Commit": "1"} if n == len(subjects) else {})))
+            c.req(
+                "s." + subject,
+                "x",
+                headers=dict(h, **({"Nats-Batch-Commit": "1"} if n == len(subjects) else {})),
+            )
 
 
 @case("cluster-purge-new", "cluster", "cluster", topo=CLUSTER3)
@@ -759,15 +886,28 @@ def _(c):
     c.connect()
     c.stream("S", ["s.*"], allow_atomic=True)
     c.stream("R", ["r.*"], allow_atomic=True, allow_rollup_hdrs=True)
-    wrong = ({"Nats-Rollup": "all"}, {"Nats-Rollup": "sub"}, {"Nats-Rollup": "x"}, {"Nats-Expected-Last-Sequence": "7"},
-             {"Nats-Expected-Last-Sequence": "1"}, {"Nats-Expected-Stream": "X"}, {"Nats-TTL": "x"},
-             {"Nats-Expected-Last-Subject-Sequence": "0"})
+    wrong = (
+        {"Nats-Rollup": "all"},
+        {"Nats-Rollup": "sub"},
+        {"Nats-Rollup": "x"},
+        {"Nats-Expected-Last-Sequence": "7"},
+        {"Nats-Expected-Last-Sequence": "1"},
+        {"Nats-Expected-Stream": "X"},
+        {"Nats-TTL": "x"},
+        {"Nats-Expected-Last-Subject-Sequence": "0"},
+    )
     for s in "sr":
         for n, one in enumerate(wrong):
             for other in wrong[n:]:
                 h = {"Nats-Batch-Id": "b"}
                 c.pub(s + ".a", "x", headers=dict(h, **{"Nats-Batch-Sequence": "1"}))
-                c.req(s + ".a", "x", headers=dict(h, **{"Nats-Batch-Sequence": "2", "Nats-Batch-Commit": "1"}, **dict(one, **other)))
+                c.req(
+                    s + ".a",
+                    "x",
+                    headers=dict(
+                        h, **{"Nats-Batch-Sequence": "2", "Nats-Batch-Commit": "1"}, **dict(one, **other)
+                    ),
+                )
 
 
 @case("cluster-pull-bytes-left", "cluster", "consumer", topo=CLUSTER3)

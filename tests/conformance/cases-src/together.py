@@ -1,4 +1,5 @@
 """What comes in one write: a server processes all of it before its consumers deliver."""
+
 import json
 
 from goldenlib.dsl import case
@@ -30,8 +31,13 @@ def _(c):
     """Of two pull requests in one write, the more urgent one gets everything, although it is the second."""
     begin(c, 3)
     c.consumer("S", "C", ack_policy="explicit", priority_groups=["g"], priority_policy="prioritized")
-    write(c, *(pull("C", reply, batch=3, expires=5000000000, group="g", priority=priority)
-               for reply, priority in (("a", 1), ("b", 0))))
+    write(
+        c,
+        *(
+            pull("C", reply, batch=3, expires=5000000000, group="g", priority=priority)
+            for reply, priority in (("a", 1), ("b", 0))
+        ),
+    )
     c.expect("b", 3)
     c.none("a", 200)
 

@@ -1,4 +1,5 @@
 """Message tracing (ADR-41): what servers tell of the way of a message with `Nats-Trace-Dest`."""
+
 from goldenlib.dsl import CLUSTER3, HUB_EDGE, case
 
 DEST = {"Nats-Trace-Dest": "trace.1"}
@@ -61,7 +62,11 @@ def _(c):
     c.pub("a", "six", headers={"traceparent": "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"})
     c.expect("a", 5)
     c.none(["a", "t"], 200)
-    c.pub("a", "seven", headers={"X": ["1", "2"], "x": "3", "Accept-Encoding": "deflate", "Nats-Trace-Dest": "trace.1"})
+    c.pub(
+        "a",
+        "seven",
+        headers={"X": ["1", "2"], "x": "3", "Accept-Encoding": "deflate", "Nats-Trace-Dest": "trace.1"},
+    )
     c.expect("a")
     c.expect("t")
 
@@ -200,7 +205,9 @@ def _(c):
     c.stream("S", ["s.*"], num_replicas=3, max_msg_size=400)
     c.sleep(1000)
     c.pub("$JS.API.STREAM.LEADER.STEPDOWN.S", {"placement": {"preferred": "us-east-1"}})
-    c.poll_api("STREAM.INFO.S", until={"json.cluster.leader": "us-east-1"}, mask={"json.cluster.leader": "us-east-1"})
+    c.poll_api(
+        "STREAM.INFO.S", until={"json.cluster.leader": "us-east-1"}, mask={"json.cluster.leader": "us-east-1"}
+    )
     c.sleep(300)
     c.req("s.a", "one", headers=DEST)
     c.expect("t", 2, order="any")

@@ -1,4 +1,5 @@
 """Where the checks of a stream's update differ from those of its creation."""
+
 from goldenlib.dsl import case
 
 
@@ -26,7 +27,7 @@ def _(c):
 @case("update-order-of-checks", "streams", "stream")
 def _(c):
     """An update is checked by itself, then for its name and its stream, and only then against the server."""
-    too_much = 2 ** 60
+    too_much = 2**60
     c.connect()
     c.stream("S", ["s.*"])
     c.stream("T", ["t.*"])

@@ -1,4 +1,5 @@
 """Damages the files of a stopped nats-server."""
+
 import glob
 import os
 
@@ -13,7 +14,7 @@ def corrupt_message(directory, stream):
         data = file.read()
         ends, at = [], 0
         while at < len(data):
-            at += int.from_bytes(data[at:at + 4], "little") & 0x7FFFFFFF
+            at += int.from_bytes(data[at : at + 4], "little") & 0x7FFFFFFF
             ends.append(at)
         place = ends[(len(ends) - 1) // 2] - CHECKSUM - 1
         file.seek(place)

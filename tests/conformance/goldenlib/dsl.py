@@ -1,20 +1,33 @@
 """The language of cases-src/*.py: functions that write down steps, without expectations."""
+
 import json
 from itertools import combinations
 
 SINGLE = {"clusters": [{"name": "main", "servers": 1}]}
 # one server each, each its own JetStream domain; "edge" dials "hub"
-HUB_EDGE = {"clusters": [{"name": "hub", "servers": 1, "domain": "hub"},
-                         {"name": "edge", "servers": 1, "domain": "edge"}],
-            "links": [{"kind": "leafnode", "from": "edge", "to": "hub"}]}
-HUB_TWO = {"clusters": [{"name": "hub", "servers": 1, "domain": "hub"},
-                        {"name": "east", "servers": 1, "domain": "east"},
-                        {"name": "west", "servers": 1, "domain": "west"}],
-           "links": [{"kind": "leafnode", "from": "east", "to": "hub"},
-                     {"kind": "leafnode", "from": "west", "to": "hub"}]}
+HUB_EDGE = {
+    "clusters": [
+        {"name": "hub", "servers": 1, "domain": "hub"},
+        {"name": "edge", "servers": 1, "domain": "edge"},
+    ],
+    "links": [{"kind": "leafnode", "from": "edge", "to": "hub"}],
+}
+HUB_TWO = {
+    "clusters": [
+        {"name": "hub", "servers": 1, "domain": "hub"},
+        {"name": "east", "servers": 1, "domain": "east"},
+        {"name": "west", "servers": 1, "domain": "west"},
+    ],
+    "links": [
+        {"kind": "leafnode", "from": "east", "to": "hub"},
+        {"kind": "leafnode", "from": "west", "to": "hub"},
+    ],
+}
 CLUSTER3 = {"clusters": [{"name": "us-east", "servers": 3}]}
-SUPER = {"clusters": [{"name": "alpha", "servers": 3}, {"name": "beta", "servers": 3}],
-         "links": [{"kind": "gateway", "from": "alpha", "to": "beta"}]}
+SUPER = {
+    "clusters": [{"name": "alpha", "servers": 3}, {"name": "beta", "servers": 3}],
+    "links": [{"kind": "gateway", "from": "alpha", "to": "beta"}],
+}
 
 ms = 1_000_000
 sec = 1_000_000_000
@@ -24,18 +37,22 @@ CASES = []
 
 def regions(**servers):
     """A super-cluster with so many servers in each cluster."""
-    return {"clusters": [{"name": name, "servers": count} for name, count in servers.items()],
-            "links": [{"kind": "gateway", "from": a, "to": b} for a, b in combinations(servers, 2)]}
+    return {
+        "clusters": [{"name": name, "servers": count} for name, count in servers.items()],
+        "links": [{"kind": "gateway", "from": a, "to": b} for a, b in combinations(servers, 2)],
+    }
 
 
 def case(name, split, area, topo=SINGLE, requires=None):
     """`split` is the folder below cases/."""
+
     def wrap(fn):
         b = Builder(name, area, " ".join((fn.__doc__ or "").split()), topo, requires)
         fn(b)
         b.split = split
         CASES.append(b)
         return fn
+
     return wrap
 
 
@@ -46,6 +63,7 @@ def as_payload(p, api=False):
         return {"text": p}
     if isinstance(p, bytes):
         import base64
+
         return {"base64": base64.b64encode(p).decode()}
     if isinstance(p, tuple):
         return {"repeat": p[0], "count": p[1]}
@@ -105,8 +123,15 @@ class Builder:
     def connect(self, conn="c", cluster=None, server=None, options=None, raw=None, expect_info=None):
         if cluster is None and not isinstance(server, str):
             cluster = self.topo["clusters"][0]["name"]
-        return self.add(op="connect", conn=conn, cluster=cluster, server=server, options=options, raw=raw,
-                        expect_info=expect_info)
+        return self.add(
+            op="connect",
+            conn=conn,
+            cluster=cluster,
+            server=server,
+            options=options,
+            raw=raw,
+            expect_info=expect_info,
+        )
 
     def close(self, conn="c"):
         return self.add(op="close", conn=conn)
@@ -118,26 +143,79 @@ class Builder:
         return self.add(op="unsubscribe", sub=sub, max=max)
 
     def pub(self, subject, payload=None, reply=None, headers=None, times=None, conn="c"):
-        return self.add(op="publish", conn=conn, subject=subject, reply=reply, headers=headers,
-                        payload=as_payload(payload, subject.startswith("$JS.")), times=times)
+        return self.add(
+            op="publish",
+            conn=conn,
+            subject=subject,
+            reply=reply,
+            headers=headers,
+            payload=as_payload(payload, subject.startswith("$JS.")),
+            times=times,
+        )
 
-    def req(self, subject, payload=None, headers=None, conn="c", capture=None, mask=None, within=None, no_reply=False,
-            exact=None):
-        return self.add(op="request", conn=conn, subject=subject, headers=headers,
-                        payload=as_payload(payload, subject.startswith("$JS.")), within_ms=within,
-                        capture=capture, mask=mask, expect={"no_reply": True} if no_reply else None, exact=exact)
+    def req(
+        self,
+        subject,
+        payload=None,
+        headers=None,
+        conn="c",
+        capture=None,
+        mask=None,
+        within=None,
+        no_reply=False,
+        exact=None,
+    ):
+        return self.add(
+            op="request",
+            conn=conn,
+            subject=subject,
+            headers=headers,
+            payload=as_payload(payload, subject.startswith("$JS.")),
+            within_ms=within,
+            capture=capture,
+            mask=mask,
+            expect={"no_reply": True} if no_reply else None,
+            exact=exact,
+        )
 
-    def poll(self, subject, payload=None, until=None, headers=None, conn="c", capture=None, mask=None, within=None,
-             every=None):
-        return self.add(op="poll", conn=conn, subject=subject, headers=headers,
-                        payload=as_payload(payload, subject.startswith("$JS.")), within_ms=within, every_ms=every,
-                        capture=capture, mask=mask, until=until)
+    def poll(
+        self,
+        subject,
+        payload=None,
+        until=None,
+        headers=None,
+        conn="c",
+        capture=None,
+        mask=None,
+        within=None,
+        every=None,
+    ):
+        return self.add(
+            op="poll",
+            conn=conn,
+            subject=subject,
+            headers=headers,
+            payload=as_payload(payload, subject.startswith("$JS.")),
+            within_ms=within,
+            every_ms=every,
+            capture=capture,
+            mask=mask,
+            until=until,
+        )
 
-    def expect(self, sub, count=1, within=None, order=None, skip=None, capture=None, mask=None,
-               exact=None):
+    def expect(self, sub, count=1, within=None, order=None, skip=None, capture=None, mask=None, exact=None):
         where = {"sub": sub} if isinstance(sub, str) else {"subs": list(sub)}
-        return self.add(op="expect", **where, count=count, within_ms=within, order=order, skip=skip,
-                        capture=capture, mask=mask, exact=exact)
+        return self.add(
+            op="expect",
+            **where,
+            count=count,
+            within_ms=within,
+            order=order,
+            skip=skip,
+            capture=capture,
+            mask=mask,
+            exact=exact,
+        )
 
     def none(self, sub, for_ms, skip=None):
         where = {"sub": sub} if isinstance(sub, str) else {"subs": list(sub)}
@@ -188,7 +266,9 @@ class Builder:
     def info(self, name, payload=None, **kw):
         return self.api("STREAM.INFO." + name, payload, **kw)
 
-    def consumer(self, stream, name, domain=None, action=None, conn="c", durable=True, capture=None, mask=None, **cfg):
+    def consumer(
+        self, stream, name, domain=None, action=None, conn="c", durable=True, capture=None, mask=None, **cfg
+    ):
         """A named consumer through the extended create subject, as new clients do."""
         conf = {"name": name}
         if durable:
@@ -214,7 +294,9 @@ class Builder:
     def pull(self, reply, stream, name, domain=None, conn="c", **req):
         """A pull request; the replies go to the subject `reply`."""
         self.settle()
-        return self.pub(self._api("CONSUMER.MSG.NEXT.%s.%s" % (stream, name), domain), req or None, reply=reply, conn=conn)
+        return self.pub(
+            self._api("CONSUMER.MSG.NEXT.%s.%s" % (stream, name), domain), req or None, reply=reply, conn=conn
+        )
 
     def ack(self, ref, kind="+ACK", conn="c"):
         """Acknowledge and wait until the server has taken it in."""
@@ -234,9 +316,12 @@ def at_rest(info):
         return info["error"]["code"] == 404
     cluster = info.get("cluster", {"leader": "alone"})
     origins = info.get("sources", []) + [info[key] for key in ("mirror",) if key in info]
-    return ("leader" in cluster and "desired" not in cluster
-            and all(replica["current"] or is_gone(replica) for replica in cluster.get("replicas", []))
-            and all(not origin["lag"] and 0 <= origin["active"] < 1500 * ms for origin in origins))
+    return (
+        "leader" in cluster
+        and "desired" not in cluster
+        and all(replica["current"] or is_gone(replica) for replica in cluster.get("replicas", []))
+        and all(not origin["lag"] and 0 <= origin["active"] < 1500 * ms for origin in origins)
+    )
 
 
 def acks(*names):

@@ -2,6 +2,7 @@
 
 Each has two lists: values that make sense at least somewhere, and values that make none. Times are either refused or
 so long that they never run out in a history. test_versus.py checks that nothing that the engine knows is missing."""
+
 from .dsl import ms, sec
 
 LONG, LONGER = 600 * sec, 3600 * sec
@@ -20,46 +21,86 @@ ORIGIN = {
     "opt_start_seq": ([1, 3], [0]),
     "opt_start_time": ([PAST], ["soon"]),
     "filter_subject": (["s.a", "s.*"], ["x.y", "s..a", ">"]),
-    "subject_transforms": ([[{"src": "s.a", "dest": "u.a"}], [{"src": "s.*", "dest": "u.{{wildcard(1)}}"}],
-                            [{"src": "s.a", "dest": ""}, {"src": "s.b", "dest": "u.b"}]],
-                           [[{"src": "s.*", "dest": "u"}, {"src": "s.a", "dest": "v"}], [{"src": "s.a", "dest": "u.*"}],
-                            [{"src": "", "dest": "u.>"}], [{"src": "s..a", "dest": "u"}], [None], []]),
-    "external": ([{"api": "$JS.far.API"}], [{"api": ""}, {"api": "$JS.API"}, {"api": "$JS.far.API", "deliver": "s.a"},
-                                            {"api": "a.*"}, {"api": "$JS.far.API", "deliver": "d.*"}]),
-    "consumer": ([{"name": "K", "deliver_subject": "k"}],
-                 [{"name": "K"}, {"deliver_subject": "k"}, {"name": "a.b", "deliver_subject": "k"},
-                  {"name": "K", "deliver_subject": "k.*"}, {}]),
+    "subject_transforms": (
+        [
+            [{"src": "s.a", "dest": "u.a"}],
+            [{"src": "s.*", "dest": "u.{{wildcard(1)}}"}],
+            [{"src": "s.a", "dest": ""}, {"src": "s.b", "dest": "u.b"}],
+        ],
+        [
+            [{"src": "s.*", "dest": "u"}, {"src": "s.a", "dest": "v"}],
+            [{"src": "s.a", "dest": "u.*"}],
+            [{"src": "", "dest": "u.>"}],
+            [{"src": "s..a", "dest": "u"}],
+            [None],
+            [],
+        ],
+    ),
+    "external": (
+        [{"api": "$JS.far.API"}],
+        [
+            {"api": ""},
+            {"api": "$JS.API"},
+            {"api": "$JS.far.API", "deliver": "s.a"},
+            {"api": "a.*"},
+            {"api": "$JS.far.API", "deliver": "d.*"},
+        ],
+    ),
+    "consumer": (
+        [{"name": "K", "deliver_subject": "k"}],
+        [
+            {"name": "K"},
+            {"deliver_subject": "k"},
+            {"name": "a.b", "deliver_subject": "k"},
+            {"name": "K", "deliver_subject": "k.*"},
+            {},
+        ],
+    ),
 }
 
 STREAM = {
     "name": ([], ["OTHER", "", "a.b"]),
     "description": (["d", "e"], ["d" * 4097]),
-    "subjects": ([["s.*"], ["s.>"], ["s.a", "s.b"], ["t.*"]],
-                 [[], ["s.a", "s.a"], ["s.*", "s.a"], ["s..a"], ["$JS.API.x"], ["$SYS.x"], [""], ["s a"]]),
+    "subjects": (
+        [["s.*"], ["s.>"], ["s.a", "s.b"], ["t.*"]],
+        [[], ["s.a", "s.a"], ["s.*", "s.a"], ["s..a"], ["$JS.API.x"], ["$SYS.x"], [""], ["s a"]],
+    ),
     "retention": (["limits", "interest", "workqueue"], ["forever"]),
     "max_consumers": limit(1, 2),
     "max_msgs": limit(1, 3, 10),
-    "max_bytes": ([1, 200, 1000], [0, -1, -2, 2 ** 60]),
+    "max_bytes": ([1, 200, 1000], [0, -1, -2, 2**60]),
     "max_age": ([LONG, LONGER], [-1, ms]),
     "max_msgs_per_subject": limit(1, 2),
-    "max_msg_size": ([5, 100], [0, -2, 2 ** 31 - 1, 2 ** 31]),
+    "max_msg_size": ([5, 100], [0, -2, 2**31 - 1, 2**31]),
     "discard": (["new", "new", "old"], ["all"]),
     "storage": (["file", "memory"], ["tape"]),
     "num_replicas": ([1, 2, 3], [0, -1, 4, 6]),
     "no_ack": ([False], [True]),
     "duplicate_window": ([LONG, LONGER], [0, -1, ms]),
-    "placement": ([{"cluster": "us-east"}], [{}, {"cluster": "mars"}, {"tags": ["ssd"]}, {"preferred": "us-east-1"}]),
+    "placement": (
+        [{"cluster": "us-east"}],
+        [{}, {"cluster": "mars"}, {"tags": ["ssd"]}, {"preferred": "us-east-1"}],
+    ),
     # these two are drawn from ORIGIN, too
     "mirror": ([], [{}, {"name": "NONE"}]),
     "sources": ([], [[], [None], [{"name": "NONE"}], [{"name": "NONE"}, {"name": "NONE"}]]),
     "compression": (["s2", "none"], ["zip"]),
     "first_seq": ([1, 7], [0, -1]),
-    "subject_transform": ([{"src": "s.a", "dest": "s.z"}, {"src": "s.*", "dest": "z.{{wildcard(1)}}"}, {"dest": "z.>"}],
-                          [{}, {"src": "s.*", "dest": "z.*"}, {"src": "x.y", "dest": "z"}, {"src": "s..a", "dest": "z"},
-                           {"src": "s.a"}]),
-    "republish": ([{"src": ">", "dest": "r.>"}, {"src": "s.a", "dest": "r.a", "headers_only": True}, {"dest": "r.>"}],
-                  # not without a destination (known.json)
-                  [{"src": ">", "dest": ">"}, {"src": "x.y", "dest": "r.y"}, {"src": "s.*", "dest": "r.*"}]),
+    "subject_transform": (
+        [{"src": "s.a", "dest": "s.z"}, {"src": "s.*", "dest": "z.{{wildcard(1)}}"}, {"dest": "z.>"}],
+        [
+            {},
+            {"src": "s.*", "dest": "z.*"},
+            {"src": "x.y", "dest": "z"},
+            {"src": "s..a", "dest": "z"},
+            {"src": "s.a"},
+        ],
+    ),
+    "republish": (
+        [{"src": ">", "dest": "r.>"}, {"src": "s.a", "dest": "r.a", "headers_only": True}, {"dest": "r.>"}],
+        # not without a destination (known.json)
+        [{"src": ">", "dest": ">"}, {"src": "x.y", "dest": "r.y"}, {"src": "s.*", "dest": "r.*"}],
+    ),
     "allow_direct": FLAG,
     "mirror_direct": FLAG,
     "discard_new_per_subject": FLAG,
@@ -67,8 +108,10 @@ STREAM = {
     "deny_delete": FLAG,
     "deny_purge": FLAG,
     "allow_rollup_hdrs": FLAG,
-    "consumer_limits": ([{"max_ack_pending": 2}, {"inactive_threshold": LONG}],
-                        [{"max_ack_pending": -1}, {"max_ack_pending": -5}, {"inactive_threshold": -1}]),
+    "consumer_limits": (
+        [{"max_ack_pending": 2}, {"inactive_threshold": LONG}],
+        [{"max_ack_pending": -1}, {"max_ack_pending": -5}, {"inactive_threshold": -1}],
+    ),
     "allow_msg_ttl": FLAG,
     "subject_delete_marker_ttl": ([LONG], [-1, ms]),
     "allow_msg_counter": FLAG,
@@ -84,7 +127,10 @@ CONSUMER = {
     "durable_name": ([], ["OTHER", "a.b"]),
     "name": ([""], ["OTHER", "a.b"]),
     "description": (["d", "e"], ["d" * 4097]),
-    "deliver_policy": (["all", "new", "last", "last_per_subject", "by_start_sequence", "by_start_time"], ["some"]),
+    "deliver_policy": (
+        ["all", "new", "last", "last_per_subject", "by_start_sequence", "by_start_time"],
+        ["some"],
+    ),
     "opt_start_seq": ([1], [0, -1]),
     "opt_start_time": ([PAST], ["soon"]),
     "ack_policy": (["explicit", "all", "none"], ["flow_control", "some"]),
@@ -94,7 +140,7 @@ CONSUMER = {
     "filter_subject": (["s.a", "s.b", "s.*"], ["x.y", ">", "s..a"]),
     "filter_subjects": ([["s.a", "s.b"], ["s.c"]], [["s.a", "s.*"], ["s.a", "s.a"], [""], ["s..a"]]),
     "replay_policy": (["instant", "original"], ["slow"]),
-    "rate_limit_bps": ([10 ** 9], [-1]),
+    "rate_limit_bps": ([10**9], [-1]),
     "sample_freq": (["100", "50%"], ["x", "-1", "200", " 5"]),
     "max_waiting": limit(1, 2),
     "max_ack_pending": limit(1, 2, 5),
@@ -138,7 +184,10 @@ HEADERS = {
     "Nats-Batch-Sequence": NUMBER,
     "Nats-Batch-Commit": (["1", "eob"], ["", "0", "x"]),
     "Nats-Required-Api-Level": (["0", "1"], ["", "99", "x", "-1"]),
-    "Nats-Schedule": (["@at " + FUTURE, "@every 1h", "0 0 0 1 7 *", "@yearly"], ["", "x", "@every 1ms", "* * *", "@at x"]),
+    "Nats-Schedule": (
+        ["@at " + FUTURE, "@every 1h", "0 0 0 1 7 *", "@yearly"],
+        ["", "x", "@every 1ms", "* * *", "@at x"],
+    ),
     "Nats-Schedule-Target": SUBJECT,
     "Nats-Schedule-Source": SUBJECT,
     "Nats-Schedule-TTL": TTL,

@@ -1,4 +1,5 @@
 """What the moves of a random history are written in. See history.py."""
+
 import random
 
 from .dsl import Builder
@@ -6,7 +7,10 @@ from .dsl import Builder
 PULL = ("C", "D", "E")
 SUBJECTS = ("s.a", "s.b", "s.c")
 # The mask for the answer to a change that goes on afterwards: servers join and leave, a copy begins.
-MOVING = {"json." + key: {"$optional": {"$any": True}} for key in ("cluster", "mirror", "sources", "state", "alternates")}
+MOVING = {
+    "json." + key: {"$optional": {"$any": True}}
+    for key in ("cluster", "mirror", "sources", "state", "alternates")
+}
 
 
 def call(method, *args, **named):
@@ -28,7 +32,15 @@ class HistoryBuilder(Builder):
     def change(self, asset, name, fields, conn="c", mask=None, only_if_there=False):
         """Update a stream (`S`) or a consumer (`S.C`) as clients do: read its configuration, set the fields, remove
         those that are None, and send it back. The request is known as NAME then."""
-        return self.add(op="change", asset=asset, name=name, fields=fields, conn=conn, mask=mask, only_if_there=only_if_there)
+        return self.add(
+            op="change",
+            asset=asset,
+            name=name,
+            fields=fields,
+            conn=conn,
+            mask=mask,
+            only_if_there=only_if_there,
+        )
 
 
 class Moves:
@@ -49,7 +61,9 @@ class Moves:
 
     def some(self, options, p):
         """Each of the options with probability p; a list means one of its values."""
-        return {k: self.r.choice(v) if isinstance(v, list) else v for k, v in options.items() if self.chance(p)}
+        return {
+            k: self.r.choice(v) if isinstance(v, list) else v for k, v in options.items() if self.chance(p)
+        }
 
     def change(self, asset, fields, **named):
         self.changes += 1
@@ -65,5 +79,7 @@ class Moves:
         if not self.takes:
             return self.pull()
         take = self.takes[-min(len(self.takes), 1 + int(self.r.expovariate(0.7)))]
-        kind = self.r.choice(("+ACK",) * 5 + ("-NAK", "+TERM", "+WPI", "+TERM why", '-NAK {"delay": 600000000000}'))
+        kind = self.r.choice(
+            ("+ACK",) * 5 + ("-NAK", "+TERM", "+WPI", "+TERM why", '-NAK {"delay": 600000000000}')
+        )
         return [call("ack", "%s_%d" % (take, self.r.randrange(3)), kind)]

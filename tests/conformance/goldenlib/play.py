@@ -1,4 +1,5 @@
 """Plays a history on the real server, and what was recorded on the engine."""
+
 import collections
 import contextlib
 import json
@@ -28,8 +29,11 @@ class Player(Recorder):
         self.replies = {}  # name of a take -> of each message, whether it can be answered
         self.absent = set()  # what could not be led
         self.changes = {}  # name of a change -> the path and the body of its request
-        self.limited = any(name in (step.get("payload") or {}).get("json", {}) for step in source["steps"]
-                           for name in ("max_msgs", "max_msgs_per_subject", "max_bytes"))
+        self.limited = any(
+            name in (step.get("payload") or {}).get("json", {})
+            for step in source["steps"]
+            for name in ("max_msgs", "max_msgs_per_subject", "max_bytes")
+        )
 
     def unanswered(self):
         return {"no_reply": True}
@@ -94,7 +98,7 @@ class Player(Recorder):
         """The messages that are there, and that no more come."""
         got, quiet, self.exact = [], step["quiet"], False
         while not got or time.monotonic() - got[-1].at < quiet / 2000:
-            more = self.ex.collect({"sub": step["sub"], "within_ms": quiet}, 10 ** 6)
+            more = self.ex.collect({"sub": step["sub"], "within_ms": quiet}, 10**6)
             got += more
             if not more:
                 break
@@ -102,7 +106,11 @@ class Player(Recorder):
         nothing = {"op": "expect_none", "sub": step["sub"], "for_ms": quiet}
         if not got:
             return [nothing]
-        capture = {"%d.reply" % n: "%s_%d" % (step["name"], n) for n, ok in enumerate(self.replies[step["name"]]) if ok}
+        capture = {
+            "%d.reply" % n: "%s_%d" % (step["name"], n)
+            for n, ok in enumerate(self.replies[step["name"]])
+            if ok
+        }
         expected = self.decorate({"capture": capture}, [self.message(m)[0] for m in got], None)
         out = {"op": "expect", "sub": step["sub"], "messages": expected}
         diffs, caps = verify(out, {"msgs": got}, self.ex.env)
@@ -125,7 +133,10 @@ class Player(Recorder):
         body = {key: value for key, value in {**had, **step["fields"]}.items() if value is not None}
         request = ("STREAM.UPDATE." + stream, body)
         if consumer:
-            request = ("CONSUMER.CREATE." + step["asset"], {"stream_name": stream, "config": body, "action": "update"})
+            request = (
+                "CONSUMER.CREATE." + step["asset"],
+                {"stream_name": stream, "config": body, "action": "update"},
+            )
         self.changes[step["name"]] = request
         b = Builder("", "", "", self.source["topology"], None)
         return [self.record_step(b.api(*request, conn=step["conn"], mask=step.get("mask")).steps[0])]
@@ -226,12 +237,12 @@ def play(moves, topo, clusters, replay):
 
 # -- as the source of a case -----------------------------------------------------
 
+
 def source(name, topo, moves, difference):
     """What there is to write into cases-src/ to have a history as a case."""
     used = {ref for move in moves for method, args, _ in move if method == "ack" for ref in args[:1]}
     where = "" if topo == SINGLE else ", topo=%s" % ("CLUSTER3" if topo == CLUSTER3 else topo)
-    lines = ['@case("%s", "streams", "versus"%s)' % (name, where),
-             "def _(c):", '    """What this shows."""']
+    lines = ['@case("%s", "streams", "versus"%s)' % (name, where), "def _(c):", '    """What this shows."""']
     for move in moves:
         for method, args, named in move:
             if method == "take":
@@ -247,7 +258,9 @@ def source(name, topo, moves, difference):
                 if args[0] not in difference.player.absent:
                     lines.append("    lead(c, %s, %s)" % (literal(args[0]), literal(args[1])))
                 continue
-            words = [literal(a) for a in args] + ["%s=%s" % (k, literal(v)) for k, v in named.items() if v is not None]
+            words = [literal(a) for a in args] + [
+                "%s=%s" % (k, literal(v)) for k, v in named.items() if v is not None
+            ]
             lines.append("    c.%s(%s)" % (method, ", ".join(words)))
     return "\n".join(lines)
 
@@ -257,7 +270,9 @@ def taken(args, named, used, player):
     replies = player.replies.get(name, [])
     if not replies:
         return "none", (sub, named["quiet"]), {}
-    capture = {"%d.reply" % n: "%s_%d" % (name, n) for n in range(len(replies)) if "%s_%d" % (name, n) in used}
+    capture = {
+        "%d.reply" % n: "%s_%d" % (name, n) for n in range(len(replies)) if "%s_%d" % (name, n) in used
+    }
     return "expect", (sub, len(replies)), {"capture": capture or None}
 
 

@@ -3,6 +3,7 @@
 A port that is free now may be chosen a second time before its server listens, by this process or by a test that runs
 beside it. So a chosen port is reserved: its number is bound for UDP, which the servers do not use.
 """
+
 import collections
 import itertools
 import os

@@ -1,10 +1,11 @@
 """Runs a case source (no expectations) and writes down what the servers said."""
+
 import base64
 import json
 import re
 
 from .client import ClientError
-from .match import (ZERO_TIME, format_time, parse_time, payload_bytes, scrub, show, subst)
+from .match import ZERO_TIME, format_time, parse_time, payload_bytes, scrub, show, subst
 from .runner import Executor, describe, verify
 
 ACK_RE = re.compile(r"^(\$JS\.ACK\.[^.]+\.[^.]+\.\d+\.\d+\.\d+)\.\d+\.(\d+)$")
@@ -16,7 +17,11 @@ SOURCE_HDR_RE = re.compile(r"^([^ ]+?)(:[0-9A-Za-z]{8})? (\d+) ([^ ]+) ([^ ]+) (
 
 def source_pattern(v):
     m = SOURCE_HDR_RE.match(v)
-    return "%s%s %s %s %s %s{ident}" % (m.group(1), ":{token}" if m.group(2) else "", *m.group(3, 4, 5, 6)) if m else v
+    return (
+        "%s%s %s %s %s %s{ident}" % (m.group(1), ":{token}" if m.group(2) else "", *m.group(3, 4, 5, 6))
+        if m
+        else v
+    )
 
 
 SOURCE_ONLY = ("count", "capture", "mask", "until", "sort", "exact")
@@ -30,15 +35,16 @@ class Recorder:
     def __init__(self, source, servers):
         self.source = source
         self.ex = Executor(servers)
-        self.published = {}   # payload bytes -> payload object
+        self.published = {}  # payload bytes -> payload object
         self.time_exprs = {}  # ns -> [ref, ms]
         self.literals = set()
         self.settled = False
         self.restarted = False
         topology = source["topology"]
         # single servers with gateways are clustered, too
-        self.alone = (all(c.get("servers", 1) == 1 for c in topology["clusters"])
-                      and not any(link.get("kind") == "gateway" for link in topology.get("links", [])))
+        self.alone = all(c.get("servers", 1) == 1 for c in topology["clusters"]) and not any(
+            link.get("kind") == "gateway" for link in topology.get("links", [])
+        )
         self._collect_literals(source["steps"])
 
     def _collect_literals(self, v):
@@ -99,7 +105,9 @@ class Recorder:
         if isinstance(v, list):
             if key == "sources" and v and all(isinstance(x, dict) and "lag" in x for x in v):
                 # reported in the order of a hash map
-                items = sorted((self.norm(x, "source", v) for x in v), key=lambda x: json.dumps(x, sort_keys=True))
+                items = sorted(
+                    (self.norm(x, "source", v) for x in v), key=lambda x: json.dumps(x, sort_keys=True)
+                )
                 return {"$unordered": items} if len(items) > 1 else items
             if key == "replicas" and v and isinstance(v[0], dict) and "peer" in v[0]:
                 items = sorted((self.norm_peer(r) for r in v), key=lambda x: json.dumps(x, sort_keys=True))
@@ -126,25 +134,49 @@ class Recorder:
             if key == "api" and "total" in v:
                 return {k: {"$int": True} if isinstance(x, int) else self.norm(x, k, v) for k, x in v.items()}
             kind = v.get("type") if isinstance(v.get("type"), str) else ""
-            advisory = kind.startswith("io.nats.jetstream.advisory") or kind.startswith("io.nats.jetstream.metric")
+            advisory = kind.startswith("io.nats.jetstream.advisory") or kind.startswith(
+                "io.nats.jetstream.metric"
+            )
             out = {}
             if not self.exact and v.get("err_code") == 10025 and isinstance(v.get("description"), str):
                 # the rest of the text is that of the JSON library
                 return dict(v, description={"$pattern": "invalid JSON: {any}"})
-            if (self.restarted or not self.alone) and key in ("delivered", "ack_floor") and "consumer_seq" in v:
+            if (
+                (self.restarted or not self.alone)
+                and key in ("delivered", "ack_floor")
+                and "consumer_seq" in v
+            ):
                 v = dict({"last_active": None}, **v)
-            if "lag" in v and "active" in v and "name" in v and "seq" not in v and key in ("source", "mirror"):
+            if (
+                "lag" in v
+                and "active" in v
+                and "name" in v
+                and "seq" not in v
+                and key in ("source", "mirror")
+            ):
                 v = dict(v, seq=0)
             for k, x in v.items():
                 if k == "hdrs" and isinstance(x, str) and b"Nats-Stream-Source: " in base64.b64decode(x):
-                    out[k] = {"$base64": {"$pattern": re.sub(
-                        r"(?<=Nats-Stream-Source: )[^\r\n]*", lambda m: source_pattern(m.group(0)), base64.b64decode(x).decode())}}
+                    out[k] = {
+                        "$base64": {
+                            "$pattern": re.sub(
+                                r"(?<=Nats-Stream-Source: )[^\r\n]*",
+                                lambda m: source_pattern(m.group(0)),
+                                base64.b64decode(x).decode(),
+                            )
+                        }
+                    }
                 elif k == "last_active" and (self.restarted or not self.alone):
                     # lost with the server, or not known to a new leader
                     out[k] = {"$optional": {"$time": True}}
                 elif k == "seq" and "lag" in v and "active" in v:
                     out[k] = {"$optional": {"$int": True}}
-                elif k == "state" and isinstance(v.get("config"), dict) and v["config"].get("sources") and x.get("bytes"):
+                elif (
+                    k == "state"
+                    and isinstance(v.get("config"), dict)
+                    and v["config"].get("sources")
+                    and x.get("bytes")
+                ):
                     # the stored source header may or may not have the identity
                     out[k] = dict(self.norm(x, k, v), bytes={"$int": True})
                 elif advisory and k == "id":
@@ -182,7 +214,12 @@ class Recorder:
     def norm_peer(self, r):
         if "current" not in r:
             return {"$any": True}
-        out = {"name": {"$str": True}, "current": r["current"], "active": {"$int": True}, "peer": {"$str": True}}
+        out = {
+            "name": {"$str": True},
+            "current": r["current"],
+            "active": {"$int": True},
+            "peer": {"$str": True},
+        }
         if self.settled:
             out.update({k: r[k] for k in ("offline", "lag") if k in r})
             if r.get("offline"):
@@ -238,7 +275,9 @@ class Recorder:
             plain["headers"] = {k: (v[0] if len(v) == 1 else v) for k, v in m.headers.items()}
             exp["headers"] = {k: self.norm(plain["headers"][k], k) for k in sorted(plain["headers"])}
             if isinstance(exp["headers"].get("Nats-Stream-Source"), str):
-                exp["headers"]["Nats-Stream-Source"] = {"$pattern": source_pattern(exp["headers"]["Nats-Stream-Source"])}
+                exp["headers"]["Nats-Stream-Source"] = {
+                    "$pattern": source_pattern(exp["headers"]["Nats-Stream-Source"])
+                }
         p, pp = self.payload(m.payload)
         if p is not None:
             exp["payload"] = p
@@ -294,6 +333,7 @@ class Recorder:
                     base = {"$str": True} if isinstance(old, str) else {"$any": True}
                 base["$capture"] = name
                 return base
+
             self._set(exp, parts, path, put)
             caps[name] = None
         return exp
@@ -358,12 +398,17 @@ class Recorder:
         elif op in ("request", "poll"):
             if op == "poll":
                 if not self.until_ok(step["until"], obs):
-                    raise RecordError("poll: never became %s, last: %s" % (step["until"], obs["msg"] and obs["msg"].payload))
+                    raise RecordError(
+                        "poll: never became %s, last: %s" % (step["until"], obs["msg"] and obs["msg"].payload)
+                    )
                 import time
+
                 time.sleep(0.25)
                 obs = self.ex._request(step, 5000)
                 if not self.until_ok(step["until"], obs):
-                    raise RecordError("poll: not stable: %s" % show(obs["msg"].brief() if obs["msg"] else None, 900))
+                    raise RecordError(
+                        "poll: not stable: %s" % show(obs["msg"].brief() if obs["msg"] else None, 900)
+                    )
             m = obs["msg"]
             if step.get("expect", {}).get("no_reply"):
                 if m is not None:
@@ -375,15 +420,19 @@ class Recorder:
                 out["expect"] = self.decorate(step, exp, plain)
         elif op == "expect":
             if len(obs["msgs"]) < step["count"]:
-                raise RecordError("wanted %d messages, got %d: %s" % (
-                    step["count"], len(obs["msgs"]), [show(m.brief(), 300) for m in obs["msgs"]]))
+                raise RecordError(
+                    "wanted %d messages, got %d: %s"
+                    % (step["count"], len(obs["msgs"]), [show(m.brief(), 300) for m in obs["msgs"]])
+                )
             exps = [self.message(m)[0] for m in obs["msgs"]]
             if step.get("order") == "any":
                 exps.sort(key=lambda e: json.dumps(e, sort_keys=True))
             out["messages"] = self.decorate(step, exps, None)
         elif op == "expect_none":
             if obs["msgs"]:
-                raise RecordError("no message was meant to come, got %s" % [show(m.brief(), 600) for m in obs["msgs"]])
+                raise RecordError(
+                    "no message was meant to come, got %s" % [show(m.brief(), 600) for m in obs["msgs"]]
+                )
         elif op == "expect_err":
             if obs["err"] is None:
                 raise RecordError("no -ERR came")
@@ -420,18 +469,51 @@ class Recorder:
             if stray:
                 raise RecordError("; ".join(stray))
         except (RecordError, ClientError, OSError, KeyError, ValueError, IndexError, TypeError) as e:
-            raise RecordError("%s: step %d: %s: %s: %s" % (
-                self.source["name"], i, describe(step), type(e).__name__, e)) from e
+            raise RecordError(
+                "%s: step %d: %s: %s: %s" % (self.source["name"], i, describe(step), type(e).__name__, e)
+            ) from e
         finally:
             self.ex.close()
-        out = {k: self.source[k] for k in ("name", "area", "about", "requires", "topology") if k in self.source}
+        out = {
+            k: self.source[k] for k in ("name", "area", "about", "requires", "topology") if k in self.source
+        }
         out["steps"] = steps
         return out
 
 
-KEY_ORDER = ("op", "note", "conn", "cluster", "server", "stream", "raw", "options", "kind", "from", "to", "sub", "subs",
-             "subject", "queue", "max", "reply", "headers", "payload", "times", "send", "skip", "order",
-             "within_ms", "every_ms", "for_ms", "ms", "err", "expect", "expect_info", "messages")
+KEY_ORDER = (
+    "op",
+    "note",
+    "conn",
+    "cluster",
+    "server",
+    "stream",
+    "raw",
+    "options",
+    "kind",
+    "from",
+    "to",
+    "sub",
+    "subs",
+    "subject",
+    "queue",
+    "max",
+    "reply",
+    "headers",
+    "payload",
+    "times",
+    "send",
+    "skip",
+    "order",
+    "within_ms",
+    "every_ms",
+    "for_ms",
+    "ms",
+    "err",
+    "expect",
+    "expect_info",
+    "messages",
+)
 
 
 def order_keys(step):
@@ -443,6 +525,7 @@ def order_keys(step):
 
 def dumps(v, width=116):
     """JSON with short objects and lists on one line."""
+
     def fmt(x, ind):
         one = json.dumps(x, ensure_ascii=False)
         if len(one) + ind <= width or not isinstance(x, (dict, list)) or not x:
@@ -450,6 +533,12 @@ def dumps(v, width=116):
         pad = " " * (ind + 1)
         if isinstance(x, list):
             return "[\n" + ",\n".join(pad + fmt(y, ind + 1) for y in x) + "\n" + " " * ind + "]"
-        return "{\n" + ",\n".join("%s%s: %s" % (pad, json.dumps(k), fmt(y, ind + 1)) for k, y in x.items()) + \
-            "\n" + " " * ind + "}"
+        return (
+            "{\n"
+            + ",\n".join("%s%s: %s" % (pad, json.dumps(k), fmt(y, ind + 1)) for k, y in x.items())
+            + "\n"
+            + " " * ind
+            + "}"
+        )
+
     return fmt(v, 0) + "\n"

@@ -10,7 +10,12 @@ from . import host, lines, network
 
 # The options that need TLS, or keys from files and the package nkeys.
 _UNUSABLE = {
-    "tls", "tls_hostname", "tls_handshake_first", "user_credentials", "nkeys_seed", "nkeys_seed_str",
+    "tls",
+    "tls_hostname",
+    "tls_handshake_first",
+    "user_credentials",
+    "nkeys_seed",
+    "nkeys_seed_str",
 }
 _CREDENTIALS = {"user", "password", "token", "signature_cb", "user_jwt_cb"}
 _OTHER_SCHEMES = re.compile(r"^(tls|wss?)://")

@@ -155,8 +155,11 @@ def _(node, source):
         yield domain, f"external={module}ExternalStream(api={prefix})"
     elif isinstance(node, ast.ImportFrom) and "ExternalStream" not in source.code:
         if any("domain" in _keywords(other, "StreamSource") for other in source.nodes):
-            yield from ((name, "ExternalStream, StreamSource") for name in node.names
-                        if source.text(name) == "StreamSource")
+            yield from (
+                (name, "ExternalStream, StreamSource")
+                for name in node.names
+                if source.text(name) == "StreamSource"
+            )
 
 
 @_form("keyword argument 'replicas'", "In nats-py, a stream's replicas are called num_replicas.")

@@ -20,15 +20,45 @@ import nats
 
 _URL = "nats://localhost:4222"
 _MODULES = {
-    "argparse", "asyncio", "base64", "contextlib", "dataclasses", "functools", "hashlib", "io", "itertools",
-    "json", "logging", "math", "nats", "os", "pickle", "random", "re", "signal", "ssl", "sys", "time", "uuid",
+    "argparse",
+    "asyncio",
+    "base64",
+    "contextlib",
+    "dataclasses",
+    "functools",
+    "hashlib",
+    "io",
+    "itertools",
+    "json",
+    "logging",
+    "math",
+    "nats",
+    "os",
+    "pickle",
+    "random",
+    "re",
+    "signal",
+    "ssl",
+    "sys",
+    "time",
+    "uuid",
 }
 # The names that are imported from a module.
 _MEMBERS = {
-    "NATS": "nats", "api": "nats.js", "Msg": "nats.aio.msg", "JetStreamContext": "nats.js",
-    "dataclass": "dataclasses", "Path": "pathlib", "BytesIO": "io",
-    "datetime": "datetime", "timedelta": "datetime", "timezone": "datetime",
-    "Any": "typing", "Dict": "typing", "List": "typing", "Optional": "typing",
+    "NATS": "nats",
+    "api": "nats.js",
+    "Msg": "nats.aio.msg",
+    "JetStreamContext": "nats.js",
+    "dataclass": "dataclasses",
+    "Path": "pathlib",
+    "BytesIO": "io",
+    "datetime": "datetime",
+    "timedelta": "datetime",
+    "timezone": "datetime",
+    "Any": "typing",
+    "Dict": "typing",
+    "List": "typing",
+    "Optional": "typing",
 }
 # All classes of these modules are provided.
 _CLASSES = ("nats.js.api", "nats.js.errors", "nats.errors", "nats.aio.errors")
